@@ -6,7 +6,7 @@ import { Random } from '@concordat/simulator';
 import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { copyOf, damage, DAMAGES, filesIn } from './testing/damage';
-import { KeptUp, type UpNode, type UpReady } from './testing/kept-up';
+import { type UpNode, UpProcess, type UpReady } from './testing/local-up';
 import { SEED } from './testing/seed';
 
 /**
@@ -31,17 +31,17 @@ const CHECKED = 300;
 describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
   const temporary = mkdtempSync(join(tmpdir(), 'concordat-restarts-'));
   const swarm = ['--protocol', engine];
-  let up: KeptUp | undefined;
+  let up: UpProcess | undefined;
 
   const start = async (folder: string, ...more: readonly string[]): Promise<UpReady> => {
-    up = await KeptUp.start(folder, ...swarm, ...more);
+    up = await UpProcess.start(folder, [...swarm, ...more]);
     return up.ready();
   };
   /** On a busy machine, `up` reports the swarm as ready while some members still start. Waits for those members. */
   const untilReady = async (missing: UpReady['missing']): Promise<void> => {
     for (const member of missing)
       await until(`a missing member is ready: ${JSON.stringify(member)}`, () =>
-        up?.errors.includes(`"member_ready","node_id":"${member.node_id}"`),
+        up?.events.some(({ event, node_id: id }) => event === 'member_ready' && id === member.node_id),
       );
   };
   afterEach(() => up?.stop());
@@ -56,7 +56,7 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
       const faults: string[] = [];
       for (let kill = 1; kill <= KILLS; kill++) {
         if (random.chance(KILLED_WHILE_STARTING)) {
-          up = await KeptUp.start(folder, ...swarm);
+          up = await UpProcess.start(folder, swarm);
           await pause(random.below(STARTS_MS));
           await up.cutPower();
         }

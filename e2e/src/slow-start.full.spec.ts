@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@concordat/until';
-import { KeptUp } from './testing/kept-up';
+import { UpProcess } from './testing/local-up';
 import { childrenOf, lives, send } from './testing/process-tree';
 
 const TEST_MS = 300_000;
@@ -13,21 +13,16 @@ const RESTS_MS = 2_000;
 
 describe('`concordat up` on a slow machine', () => {
   let temporary: string;
-  let up: KeptUp;
+  let up: UpProcess;
   let members: number[];
 
   const start = async (): Promise<void> => {
-    up = await KeptUp.start(join(temporary, 'swarm'), '--no-guards');
+    up = await UpProcess.start(join(temporary, 'swarm'), ['--no-guards']);
   };
-  const eventsOf = (): Record<string, unknown>[] =>
-    up.errors
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => JSON.parse(line) as Record<string, unknown>);
 
   /** Lets the members run in short slices until `up` has reported `count` events. */
   async function throttleUntil(count: number): Promise<void> {
-    while (eventsOf().length < count) {
+    while (up.events.length < count) {
       for (const pid of members) send(pid, 'SIGCONT');
       await pause(RUNS_MS);
       for (const pid of members) send(pid, 'SIGSTOP');
@@ -56,7 +51,7 @@ describe('`concordat up` on a slow machine', () => {
     async () => {
       await throttleUntil(2);
       const waiting = { event: 'waiting', waiting_for: expect.stringContaining('node-') as string };
-      expect(eventsOf()).toMatchObject([waiting, waiting]);
+      expect(up.events).toMatchObject([waiting, waiting]);
       for (const pid of members) send(pid, 'SIGCONT');
       expect(await up.ready()).toMatchObject({ missing: [], repaired: [] });
     },
@@ -67,8 +62,8 @@ describe('`concordat up` on a slow machine', () => {
     'fails if two members are frozen and the others idle, and starts from the same data afterwards',
     async () => {
       for (const pid of members.slice(2)) send(pid, 'SIGCONT');
-      await expect(up.ready()).rejects.toThrow('it does not start');
-      const { code, message } = eventsOf().at(-1)?.['error'] as { code: string; message: string };
+      await expect(up.ready()).rejects.toThrow('it did not start');
+      const { code, message } = up.events.at(-1)?.['error'] as { code: string; message: string };
       expect(code).toBe('NO_QUORUM');
       for (const pid of members.slice(0, 2)) expect(message).toContain(`(pid ${pid}) does not respond and has done no`);
       expect(message).toContain('is not participating: it cannot exchange messages with a quorum');
@@ -86,7 +81,8 @@ describe('`concordat up` on a slow machine', () => {
     async () => {
       await throttleUntil(1);
       await up.stop('SIGINT');
-      expect(eventsOf()).toMatchObject([{ event: 'waiting' }]);
+      await expect(up.ready()).rejects.toThrow('it did not start');
+      expect(up.events).toMatchObject([{ event: 'waiting' }]);
       expect(members.filter(lives)).toEqual([]);
     },
     TEST_MS,

@@ -8,10 +8,9 @@ import { until } from '@concordat/until';
 import { BrokerCluster, VOTES } from '../../../e2e/src/testing/broker-cluster';
 import { Changes } from '../../../e2e/src/testing/changes';
 import { concordat } from '../../../e2e/src/testing/command-line';
-import { KeptUp } from '../../../e2e/src/testing/kept-up';
 import { Liar } from '../../../e2e/src/testing/liar';
 import { Load } from '../../../e2e/src/testing/load';
-import { LocalUp } from '../../../e2e/src/testing/local-up';
+import { LocalUp, UpProcess } from '../../../e2e/src/testing/local-up';
 import { metric } from '../../../e2e/src/testing/metrics';
 import { untilGuardIsHealthy } from '../../../e2e/src/testing/operator-commands';
 import { Shell } from '../../../e2e/src/testing/shell';
@@ -130,7 +129,7 @@ async function attacks(): Promise<void> {
 
 async function restart(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-reaction-'));
-  const start = (): Promise<KeptUp> => KeptUp.start(join(folder, 'swarm'));
+  const start = (): Promise<UpProcess> => UpProcess.start(join(folder, 'swarm'));
   let up = await start();
   try {
     await up.ready();

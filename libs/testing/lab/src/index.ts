@@ -2,7 +2,7 @@
 export type { Observation } from './attack/attack-observer';
 export { AttackedSwarm } from './attack/attacked-swarm';
 export { ATTACKS, type AttackName } from './attack/attacks';
-export { FilteringLink, type MessageFilter } from './attack/filtering-link';
+export { openFilteringLink, type MessageFilter } from './attack/filtering-link';
 export { attackLocalSwarm } from './attack/local-attack';
 export { delayProposals } from './attack/network-faults';
 export type { AttackOptions } from './attack/plan-attack';

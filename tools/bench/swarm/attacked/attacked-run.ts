@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { FilteringLink, type MessageFilter } from '@concordat/lab';
+import { openFilteringLink, type MessageFilter } from '@concordat/lab';
 import { startNatsServer } from '@concordat/nats';
 import { type EngineName, genesisToJson } from '@concordat/protocol';
 import { Link } from '../../../../e2e/src/testing/link';
@@ -74,7 +74,7 @@ export class AttackedRun {
   async run(): Promise<Outcome | undefined> {
     const { batches, filter } = this.strategy;
     const broker = await startNatsServer({ binary: natsServerBinary() });
-    const link = filter && (await FilteringLink.open(broker.url, this.duringAttack(filter)));
+    const link = filter && (await openFilteringLink(broker.url, this.duringAttack(filter)));
     const faulty = {
       node: process.execPath,
       // With long timeouts, the faulty member does not give up its own view.

@@ -1,7 +1,8 @@
 import { connectBus, type NatsBus, type NatsServer } from '@concordat/nats';
 import { startTestBroker } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
-import { FilteringLink, type MessageFilter } from './filtering-link';
+import { type BrokerProxy } from '../broker-proxy';
+import { openFilteringLink, type MessageFilter } from './filtering-link';
 import { FrameReader } from './nats-frames';
 
 describe('the NATS frame reader', () => {
@@ -29,7 +30,7 @@ describe('the NATS frame reader', () => {
 
 describe('the fault-injecting NATS proxy', () => {
   let broker: NatsServer;
-  let link: FilteringLink;
+  let link: BrokerProxy;
   let member: NatsBus;
   let other: NatsBus;
   let judge: MessageFilter = () => 0;
@@ -37,7 +38,7 @@ describe('the fault-injecting NATS proxy', () => {
 
   beforeAll(async () => {
     broker = await startTestBroker();
-    link = await FilteringLink.open(broker.url, (direction, subject) => judge(direction, subject));
+    link = await openFilteringLink(broker.url, (direction, subject) => judge(direction, subject));
     member = await connectBus({ url: link.url, name: 'member' });
     other = await connectBus({ url: broker.url, name: 'other' });
     for (const [name, bus] of Object.entries({ member, other })) {

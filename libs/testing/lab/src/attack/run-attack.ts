@@ -6,7 +6,7 @@ import { CliError, EXIT } from '@concordat/tooling';
 import { AttackObserver, waitForNoThreats, type Observation } from './attack-observer';
 import { type AttackedSwarm } from './attacked-swarm';
 import { type Attack } from './attacks';
-import { FilteringLink, type MessageFilter } from './filtering-link';
+import { openFilteringLink, type MessageFilter } from './filtering-link';
 import { type ForgeryAttack } from './forgeries';
 import { makeLeader, nextLeader } from './leadership';
 import { LivenessProbe, type ProbeReport } from './liveness-probe';
@@ -137,7 +137,7 @@ async function prepareNetworkFault(
 ): Promise<PreparedAttack> {
   const passAll: MessageFilter = () => 0;
   let filter = passAll;
-  const link = await FilteringLink.open(natsUrl, (direction, subject) => filter(direction, subject));
+  const link = await openFilteringLink(natsUrl, (direction, subject) => filter(direction, subject));
   const reroute = async (url: string | null, rerouted = nodeIds): Promise<void> => {
     await detour(Object.fromEntries(rerouted.map((nodeId) => [nodeId, url])));
     await Promise.all(rerouted.map((nodeId) => untilHealthy(swarm, nodeId, signal)));

@@ -1,12 +1,13 @@
 import { startBroker, TemporarySwarm, type Broker, type TemporarySwarmOptions } from '@concordat/local-swarm';
 import { cliMain } from '@concordat/tooling';
+import { type BrokerProxy } from '../broker-proxy';
 import { BareExchange } from './baseline/bare-exchange';
 import { LoadProcess } from './load-process';
 import { residentMb } from './machine';
 import { type MeasuredMember } from './profile-usage';
 import { type Resources, resourcesOf } from './resources';
 import { type Scenario } from './scenarios';
-import { openThrottledLink, type ThrottledLink } from './throttled-link';
+import { openThrottledLink } from './throttled-link';
 
 interface BenchSwarmOptions extends TemporarySwarmOptions {
   /**
@@ -24,7 +25,7 @@ export class BenchSwarm extends TemporarySwarm<BenchSwarmOptions> {
    * process checks this flag afterwards.
    */
   private hasStopped = false;
-  private link: ThrottledLink | undefined;
+  private link: BrokerProxy | undefined;
   private readonly loads: LoadProcess[] = [];
 
   constructor(options: BenchSwarmOptions) {

@@ -1,3 +1,4 @@
+import { errorMessage } from '@concordat/protocol';
 import { build, type Histogram } from 'hdr-histogram-js';
 
 /** A benchmark client that sends one envelope at a time. */
@@ -57,7 +58,7 @@ export async function runClosedLoop(
         decided += count;
         record(histogram, nowMs - startMs);
       } catch (thrown) {
-        const reason = thrown instanceof Error ? thrown.message : String(thrown);
+        const reason = errorMessage(thrown);
         failures[reason] = (failures[reason] ?? 0) + 1;
         await clock.pause(BACKOFF_MS);
       }

@@ -1,4 +1,5 @@
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { type Socket } from 'node:net';
+import { type BrokerProxy, openBrokerProxy } from '../broker-proxy';
 
 /** The interval between two forwarded chunks. */
 const PORTION_MS = 20;
@@ -18,43 +19,11 @@ function trickle(from: Socket, to: Socket, portionBytes: number): void {
     waiting = waiting.subarray(portionBytes);
     if (waiting.length <= QUEUE_BYTES_MAX) from.resume();
   }, PORTION_MS);
-  from.on('close', () => {
-    clearInterval(timer);
-    to.destroy();
-  });
-  // A connection reset needs no special handling, because a `close` event follows.
-  from.on('error', () => undefined);
+  from.on('close', () => clearInterval(timer));
 }
 
-/** A TCP proxy to a broker that limits the bandwidth of each connection in each direction. */
-export interface ThrottledLink {
-  readonly url: string;
-  /** Stops the proxy and closes all connections. */
-  close(): void;
-}
-
-/** Starts a proxy to the broker at `url`, limited to `kbitPerS` kilobits per second. */
-export async function openThrottledLink(url: string, kbitPerS: number): Promise<ThrottledLink> {
-  const { hostname, port } = new URL(url);
+/** Starts a proxy to the broker that limits each direction of each connection to `kbitPerS` kilobits per second. */
+export function openThrottledLink(url: string, kbitPerS: number): Promise<BrokerProxy> {
   const portionBytes = Math.max(1, Math.round((kbitPerS * PORTION_MS) / 8));
-  const sockets = new Set<Socket>();
-  const server = createServer((client) => {
-    const broker = connect(Number(port), hostname);
-    for (const [from, to] of [
-      [client, broker],
-      [broker, client],
-    ] as const) {
-      sockets.add(from);
-      from.once('close', () => sockets.delete(from));
-      trickle(from, to, portionBytes);
-    }
-  });
-  await new Promise<void>((resolve, reject) => server.once('error', reject).listen(0, '127.0.0.1', resolve));
-  return {
-    url: `nats://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    close: () => {
-      server.close();
-      for (const socket of sockets) socket.destroy();
-    },
-  };
+  return openBrokerProxy(url, (from, to) => trickle(from, to, portionBytes));
 }
