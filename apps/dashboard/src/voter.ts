@@ -10,6 +10,7 @@ import {
 import { AFTER_ALL_EPOCHS, browserEpochStore } from '@concordat/client/proofs';
 import { createSignedTickets } from '@concordat/client/signed-access';
 import { portableClientSigner } from '@concordat/crypto/portable';
+import { errorMessage } from '@concordat/protocol';
 import { type ask, Refused } from './feed/requests';
 import type { ShownAction } from './model/shown-action';
 
@@ -75,11 +76,9 @@ export function failureText(thrown: unknown): string {
   if (failure instanceof RefusedRequest && failure.code === 'FORBIDDEN')
     return 'Your vote was not counted: it needs an access token with the proposer role. Open this page in a new tab and enter one, or use concordat ticket vote.';
   if (isUnknown)
-    return `Members have not confirmed your vote. You can safely send it again: it counts only once. (${messageOf(failure)})`;
-  return `Your vote was not counted: ${messageOf(thrown)}.`;
+    return `Members have not confirmed your vote. You can safely send it again: it counts only once. (${errorMessage(failure)})`;
+  return `Your vote was not counted: ${errorMessage(thrown)}.`;
 }
-
-const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));
 
 /** Votes with the key that is stored in this browser. */
 export interface Voter {

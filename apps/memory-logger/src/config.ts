@@ -1,13 +1,11 @@
 import {
-  choiceSetting,
+  COMMON_DEFAULTS,
   configureGuard,
   type Environment,
-  flagSetting,
   GUARD_SETTINGS,
   guardConfig,
   integerSetting,
 } from '@concordat/service';
-import { LOG_LEVELS } from '@concordat/telemetry';
 import { z } from 'zod';
 
 const integerOrAuto = (min: number, max: number) =>
@@ -54,15 +52,11 @@ export const SCHEMAS = {
    * them. After a critical entry, the logger submits them immediately.
    */
   HEAD_INTERVAL_MS: integerSetting(100, 3_600_000),
-  LOG_LEVEL: choiceSetting(...LOG_LEVELS),
-  /** Write human-readable log lines instead of JSON. */
-  LOG_PRETTY: flagSetting,
 };
 
 /** Default values as strings, in addition to the defaults in the schemas. */
 export const DEFAULTS = {
-  NATS_URL: 'nats://127.0.0.1:4222',
-  HTTP_HOST: '127.0.0.1',
+  ...COMMON_DEFAULTS,
   HTTP_PORT: '8103',
   LOG_KEY_FILE: '',
   RETENTION_DAYS: '7',
@@ -71,8 +65,6 @@ export const DEFAULTS = {
   ARCHIVE_MEBIBYTES_MAX: 'auto',
   LOG_MEBIBYTES_MAX: '256',
   HEAD_INTERVAL_MS: '5000',
-  LOG_LEVEL: 'info',
-  LOG_PRETTY: 'false',
 };
 
 /** The parsed settings of the memory logger. */

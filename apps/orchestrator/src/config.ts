@@ -1,15 +1,14 @@
 import { PROTECTION_LEVELS } from '@concordat/guards';
 import {
   choiceSetting,
+  COMMON_DEFAULTS,
   configureGuard,
   type Environment,
-  flagSetting,
   GUARD_SETTINGS,
   guardConfig,
   PAGE_DEFAULTS,
   PAGE_SETTINGS,
 } from '@concordat/service';
-import { LOG_LEVELS } from '@concordat/telemetry';
 import { z } from 'zod';
 
 /** The schema of each setting, by the name of its environment variable. */
@@ -20,20 +19,14 @@ export const SCHEMAS = {
   DATA_DIR: z.string(),
   /** Protection level to use until an operator sets one. The operator's choice survives restarts. */
   PROTECTION_LEVEL: choiceSetting(...PROTECTION_LEVELS),
-  LOG_LEVEL: choiceSetting(...LOG_LEVELS),
-  /** Write human-readable log lines instead of JSON. */
-  LOG_PRETTY: flagSetting,
 };
 
 /** Default values as strings, in addition to the defaults in the schemas. */
 export const DEFAULTS = {
-  NATS_URL: 'nats://127.0.0.1:4222',
-  HTTP_HOST: '127.0.0.1',
+  ...COMMON_DEFAULTS,
   HTTP_PORT: '8100',
   ...PAGE_DEFAULTS,
   PROTECTION_LEVEL: 'standard',
-  LOG_LEVEL: 'info',
-  LOG_PRETTY: 'false',
 };
 
 /** Loads the settings, key and appointment. Throws a SettingsError that lists every problem. */

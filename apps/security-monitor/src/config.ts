@@ -1,13 +1,12 @@
 import { PROTECTION_LEVELS } from '@concordat/guards';
 import {
   choiceSetting,
+  COMMON_DEFAULTS,
   configureGuard,
   type Environment,
-  flagSetting,
   GUARD_SETTINGS,
   guardConfig,
 } from '@concordat/service';
-import { LOG_LEVELS } from '@concordat/telemetry';
 import { DETECTION_DEFAULTS, type DetectionSettings } from '@concordat/threat-detection';
 import { z } from 'zod';
 
@@ -77,20 +76,14 @@ export const SCHEMAS = {
    */
   PROTECTION_LEVEL: choiceSetting(...PROTECTION_LEVELS),
   ...eachThreshold(() => tolerated),
-  LOG_LEVEL: choiceSetting(...LOG_LEVELS),
-  /** Write human-readable log lines instead of JSON. */
-  LOG_PRETTY: flagSetting,
 };
 
 /** Default values as strings, in addition to the defaults in the schemas. */
 export const DEFAULTS = {
-  NATS_URL: 'nats://127.0.0.1:4222',
-  HTTP_HOST: '127.0.0.1',
+  ...COMMON_DEFAULTS,
   HTTP_PORT: '8101',
   PROTECTION_LEVEL: 'standard',
   ...eachThreshold((name) => String(DETECTION_DEFAULTS[THRESHOLDS[name]])),
-  LOG_LEVEL: 'info',
-  LOG_PRETTY: 'false',
 };
 
 /** Loads the settings, key and appointment. Throws a SettingsError that lists every problem. */

@@ -4,7 +4,14 @@ import { nativeHash, MessageVerifiers, verifierPrimitives } from '@concordat/cry
 import { evidenceId, evaluateForIsolation, type EvidenceBasis } from '@concordat/evidence';
 import { isNoteRefusal, NoteReader, NoteWriter, type ProtectionLevel, type Threat } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
-import { decodeTransportFrame, isRejection, type Rejection, subjectsOf, type Verified } from '@concordat/protocol';
+import {
+  decodeTransportFrame,
+  isRejection,
+  type Rejection,
+  subjectsOf,
+  tryParseJson,
+  type Verified,
+} from '@concordat/protocol';
 import {
   type GuardIdentity,
   type ObservedMessage,
@@ -199,7 +206,7 @@ export class SecurityMonitor {
   }
 
   private onResponse(bytes: Uint8Array): void {
-    const verified = this.reader.read('response', jsonIn(bytes));
+    const verified = this.reader.read('response', tryParseJson(text.decode(bytes)));
     if (!isNoteRefusal(verified)) this.protection.onResponse(verified.content, now());
   }
 
@@ -241,11 +248,3 @@ const REASONS = {
   equivocation: 'signed two different messages for the same slot',
   'contradictory-new-view': 'sent a NEW-VIEW that does not follow from its VIEW-CHANGE messages',
 } as const;
-
-function jsonIn(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(text.decode(bytes));
-  } catch {
-    return undefined;
-  }
-}

@@ -1,15 +1,13 @@
 import { isId } from '@concordat/protocol';
 import {
-  ADDRESS_SETTINGS,
-  choiceSetting,
+  COMMON_DEFAULTS,
+  COMMON_SETTINGS,
   type Environment,
-  flagSetting,
   guardConfig,
   readGenesis,
   readSettings,
   SettingsError,
 } from '@concordat/service';
-import { LOG_LEVELS } from '@concordat/telemetry';
 import { z } from 'zod';
 
 /** The schema of each setting, by the name of its environment variable. */
@@ -20,20 +18,14 @@ export const SCHEMAS = {
   NODE_ID: z.string().refine(isId, 'must be [A-Za-z0-9_-]{1,63}'),
   /** Directory in which the validator stores one file per proof. Members store the proofs too. */
   DATA_DIR: z.string(),
-  ...ADDRESS_SETTINGS,
-  LOG_LEVEL: choiceSetting(...LOG_LEVELS),
-  /** Write human-readable log lines instead of JSON. */
-  LOG_PRETTY: flagSetting,
+  ...COMMON_SETTINGS,
 };
 
 /** Default values as strings, in addition to the defaults in the schemas. */
 export const DEFAULTS = {
   NODE_ID: 'validator',
-  NATS_URL: 'nats://127.0.0.1:4222',
-  HTTP_HOST: '127.0.0.1',
+  ...COMMON_DEFAULTS,
   HTTP_PORT: '8102',
-  LOG_LEVEL: 'info',
-  LOG_PRETTY: 'false',
 };
 
 /** The parsed settings of the validator. */

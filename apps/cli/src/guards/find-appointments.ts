@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { signedAppointment, type SignedAppointment } from '@concordat/guards';
+import { unlessThrown } from '@concordat/protocol';
 import { messageOf, readJson, usageError } from '@concordat/tooling';
 import { apiAt } from '../member-api';
 import { type Session } from '../session';
@@ -18,13 +19,7 @@ export function readAppointment(file: string): SignedAppointment {
 }
 
 /** The search is optional, so it skips a file or directory that cannot be read. */
-function orNone<T>(read: () => T[]): T[] {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
-}
+const orNone = <T>(read: () => T[]): T[] => unlessThrown(read) ?? [];
 
 /** Reads the files that `up` and `setup provision` write. `setup provision` puts the genesis next to each identity's nkey. */
 function inFiles(genesisFile: string): SignedAppointment[] {

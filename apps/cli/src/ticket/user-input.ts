@@ -4,7 +4,7 @@ import { actionDigest, type TicketRequest, type TicketAction } from '@concordat/
 import { checkedArgumentsSize } from '@concordat/client/internal';
 import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { canonicalArguments, COST_RULE, TICKET_BOUNDS } from '@concordat/shared-state';
-import { cellText, makeFile, messageOf, readText, systemCode, usageError } from '@concordat/tooling';
+import { cellText, makeFile, readText, usageError, writing } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { integer } from '../arguments/options';
 import { toCliError, type StateOptions } from '../state/connection';
@@ -119,12 +119,9 @@ export async function readArguments({ arguments: input, argumentsFile: file }: A
 export const readSalt = (file: string): string => readText(file, 'salt', SALT_BYTES_MAX).replace(/\r?\n$/, '');
 
 function keptSalt(file: string): string {
-  try {
+  writing(`the salt file ${file}`, () => {
     if (!existsSync(file)) makeFile(file, `${randomBytes(24).toString('base64url')}\n`);
-  } catch (thrown) {
-    const reason = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`the salt file ${file} cannot be written (${reason}).`, { cause: thrown });
-  }
+  });
   return readSalt(file);
 }
 

@@ -5,6 +5,7 @@ import { highestNonceIn, type RequestedChange } from '@concordat/consensus';
 import {
   type Approval,
   encodeSystemRequest,
+  isRecord,
   isRefusal,
   type Operation,
   type OperationKind,
@@ -86,7 +87,7 @@ export class MembershipApi {
     for (let triesLeft = NONCE_TRIES; ; triesLeft--) {
       const numbered = { nonce: approver.nextNonce(used), ...(body as object) };
       try {
-        return await this.ask(requestOf(kind, isObject(body) ? numbered : body, approvals), waitOptions);
+        return await this.ask(requestOf(kind, isRecord(body) ? numbered : body, approvals), waitOptions);
       } catch (refusal) {
         // If the nonce that this member chose was already used, retry with a higher one. Nonces are based on the clock.
         // A higher nonce may already be in the log if another member signed a change in the meantime, or if a clock was
@@ -125,8 +126,6 @@ interface OrderedChange {
 
 const NONCE_TRIES = 3;
 
-const isObject = (body: unknown): body is object => typeof body === 'object' && body !== null && !Array.isArray(body);
-
 /**
  * Parses the approvals in the signature header. They are verified later, when the change is executed. Throws an
  * ApiError.
@@ -145,7 +144,7 @@ function requestOf(
   body: unknown,
   approvalsFor: (operation: Operation) => readonly Approval[],
 ): OrderedChange {
-  if (!isObject(body)) throw malformedOperation('body: must be a JSON object');
+  if (!isRecord(body)) throw malformedOperation('body: must be a JSON object');
   if ('kind' in body) throw malformedOperation('operation.kind: must be omitted, because the route determines it');
   const operation = parseOperation({ kind, ...body });
   if (isRefusal(operation)) throw malformedOperation(operation.refused);

@@ -1,14 +1,14 @@
 import { DEFAULT_REPLICA_CONFIG } from '@concordat/consensus';
 import { DAY_MS, isId } from '@concordat/protocol';
 import {
-  ADDRESS_SETTINGS,
+  COMMON_DEFAULTS,
+  COMMON_SETTINGS,
   choiceSetting,
   flagSetting as flag,
   integerSetting as integer,
   PAGE_DEFAULTS,
   PAGE_SETTINGS,
 } from '@concordat/service';
-import { LOG_LEVELS } from '@concordat/telemetry';
 import { z } from 'zod';
 
 const path = z.string();
@@ -43,7 +43,7 @@ export const REQUIRED = {
 
 /** Settings that may differ between members. None of them affects safety. */
 export const LOCAL = {
-  ...ADDRESS_SETTINGS,
+  ...COMMON_SETTINGS,
   ...PAGE_SETTINGS,
   /**
    * How long a request may wait for execution before the member requests a view change. Unless you set it, long round
@@ -178,10 +178,6 @@ export const LOCAL = {
    * `sync` as long as a sync takes less than 2 ms, otherwise like `async`.
    */
   GROUP_COMMIT: choiceSetting('auto', 'async', 'sync'),
-  /** Lowest level that the process logs. */
-  LOG_LEVEL: choiceSetting(...LOG_LEVELS),
-  /** Log human-readable lines instead of JSON. */
-  LOG_PRETTY: flag,
 };
 
 /**
@@ -202,14 +198,13 @@ export type LocalName = keyof typeof LOCAL;
 
 /** The defaults of the LOCAL settings, as strings. */
 export const DEFAULTS: Readonly<Record<LocalName, string>> = {
-  NATS_URL: 'nats://127.0.0.1:4222',
+  ...COMMON_DEFAULTS,
   NATS_NKEY_FILE: '',
   NATS_TLS_CA_FILE: '',
   NATS_TLS_CERT_FILE: '',
   NATS_TLS_KEY_FILE: '',
   NATS_JETSTREAM_DOMAIN: '',
   NATS_WAIT_MS: '10000',
-  HTTP_HOST: '127.0.0.1',
   HTTP_PORT: '8002',
   SHUTDOWN_DELAY_MS: '0',
   HTTP_NAMES: '',
@@ -255,8 +250,6 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   CLIENT_CHANGES_DIR: '',
   APPROVER_PORT: '0',
   GROUP_COMMIT: 'auto',
-  LOG_LEVEL: 'info',
-  LOG_PRETTY: 'false',
 };
 
 /** Named presets of several settings. An explicitly set value overrides the profile. */

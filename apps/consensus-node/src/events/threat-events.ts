@@ -2,7 +2,7 @@ import { nativeHash } from '@concordat/crypto';
 import { encodeEvidence, type Evidence, evidenceId } from '@concordat/evidence';
 import { isNoteRefusal, type NoteReader, SenderRateLimit } from '@concordat/guards';
 import { type Bus } from '@concordat/nats';
-import { type Committee, subjectsOf } from '@concordat/protocol';
+import { type Committee, subjectsOf, tryParseJson } from '@concordat/protocol';
 import { type ClockPort } from '@concordat/replica-host';
 import { type LiveEvents } from './live-events';
 
@@ -71,18 +71,10 @@ export class ThreatEvents {
     const second = Math.floor(this.ports.clock.monotonicMs() / 1_000);
     if (second !== this.second) [this.second, this.looks] = [second, 0];
     if (++this.looks > LOOKS_PER_SECOND) return;
-    const received = this.ports.notes.read(kind, jsonIn(bytes));
+    const received = this.ports.notes.read(kind, tryParseJson(text.decode(bytes)));
     if (isNoteRefusal(received) || !this.rateLimit.allows(received.sender, bytes.length)) return;
     const { content, sender } = received;
     const report = kind === 'threat' ? content : { ...content, certainty: 'answered' };
     this.ports.live.emit('threat', () => ({ ...report, type: 'threat', reported_by: sender }));
-  }
-}
-
-function jsonIn(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(text.decode(bytes)) as unknown;
-  } catch {
-    return undefined;
   }
 }

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@concordat/protocol';
 import { markOf, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import type { Ticket } from './answers';
 import { visibleJson } from './state-text';
@@ -24,18 +25,10 @@ export interface Pasted {
 
 export const NOTHING_PASTED: Pasted = { text: '', salt: '' };
 
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 export function shownAction(ticket: Ticket, pasted = NOTHING_PASTED): ShownAction {
   const { id, kind, resource, cost_max: costMax } = ticket;
   const { text, salt } = ticket.arguments === null ? pasted : { text: ticket.arguments, salt: '' };
-  return { id, kind, resource, costMax, arguments: parsed(text), salt: salt === '' ? undefined : salt };
+  return { id, kind, resource, costMax, arguments: tryParseJson(text), salt: salt === '' ? undefined : salt };
 }
 
 /**

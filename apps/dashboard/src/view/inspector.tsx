@@ -1,3 +1,4 @@
+import { errorMessage } from '@concordat/protocol';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { ask } from '../feed/requests';
 import { visible, visibleJson } from '../model/state-text';
@@ -67,9 +68,7 @@ export function Inspector({ proposalId, onClose }: { readonly proposalId: string
   const [failure, setFailure] = useState<string>();
   useEffect(() => {
     dialog.current?.showModal();
-    check(proposalId).then(setChecked, (thrown: unknown) =>
-      setFailure(thrown instanceof Error ? thrown.message : String(thrown)),
-    );
+    check(proposalId).then(setChecked, (thrown: unknown) => setFailure(errorMessage(thrown)));
   }, [proposalId]);
   return (
     <dialog ref={dialog} onClose={onClose} aria-labelledby="inspected">

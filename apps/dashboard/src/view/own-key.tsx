@@ -1,3 +1,4 @@
+import { errorMessage } from '@concordat/protocol';
 import { useEffect, useState } from 'preact/hooks';
 import { createKey, keptKey } from '../feed/own-key';
 import { ask } from '../feed/requests';
@@ -24,7 +25,7 @@ export function useOwnKey(): OwnKey {
   const load = (isWanted: boolean): void =>
     void open(isWanted).then(
       (voter) => setOpened({ voter }),
-      (thrown: unknown) => setOpened({ failure: thrown instanceof Error ? thrown.message : String(thrown) }),
+      (thrown: unknown) => setOpened({ failure: errorMessage(thrown) }),
     );
   useEffect(() => load(false), []);
   return { ...opened, create: () => load(true) };

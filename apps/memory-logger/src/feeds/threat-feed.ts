@@ -9,7 +9,7 @@ import {
   type EvidenceBasis,
 } from '@concordat/evidence';
 import { isNoteRefusal, NoteReader, SenderRateLimit } from '@concordat/guards';
-import { utf8Text } from '@concordat/protocol';
+import { unlessThrown, utf8Text } from '@concordat/protocol';
 
 /** The dependencies of a ThreatFeed. */
 export interface ThreatFeedOptions {
@@ -123,10 +123,4 @@ export class ThreatFeed {
   }
 }
 
-function parse(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(utf8Text(bytes)) as unknown;
-  } catch {
-    return undefined;
-  }
-}
+const parse = (bytes: Uint8Array): unknown => unlessThrown(() => JSON.parse(utf8Text(bytes)) as unknown);

@@ -14,6 +14,7 @@ import {
   fromBase64Url,
   type MemberIndex,
   type Operation,
+  unlessThrown,
 } from '@concordat/protocol';
 import { type Members } from './members';
 
@@ -168,9 +169,8 @@ function approvalIn(answer: unknown): Consented | undefined {
   const { operation, key, signature } = answer as Readonly<Record<string, unknown>>;
   const parsed = parseOperation(operation);
   if (isRefusal(parsed) || typeof key !== 'string' || typeof signature !== 'string') return undefined;
-  try {
-    return { operation: parsed, approval: { publicKey: fromBase64Url(key), signature: fromBase64Url(signature) } };
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => ({
+    operation: parsed,
+    approval: { publicKey: fromBase64Url(key), signature: fromBase64Url(signature) },
+  }));
 }

@@ -1,4 +1,5 @@
 import { isNoteRefusal, type NoteReader, SenderRateLimit, type Threat } from '@concordat/guards';
+import { tryParseJson } from '@concordat/protocol';
 
 /** The dependencies of Reports. */
 export interface ReportPorts {
@@ -30,17 +31,9 @@ export class Reports {
 
   /** Returns the verified report, or undefined if it is invalid or its sender has exceeded the rate limit. */
   read(bytes: Uint8Array): VerifiedReport | undefined {
-    const verified = this.ports.notes.read('threat', jsonIn(bytes));
+    const verified = this.ports.notes.read('threat', tryParseJson(text.decode(bytes)));
     if (isNoteRefusal(verified) || !this.rateLimit.allows(verified.sender, bytes.length)) return undefined;
     const { content, sender } = verified;
     return { threat: { ...content, members: content.members.filter(this.ports.isMember) }, sender };
-  }
-}
-
-function jsonIn(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(text.decode(bytes)) as unknown;
-  } catch {
-    return undefined;
   }
 }

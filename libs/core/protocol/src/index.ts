@@ -384,5 +384,7 @@ export { dropOldest } from './bounded';
 export { merged } from './merged';
 export { DAY_MS } from './durations';
 export { errorMessage } from './error-message';
+export { isRecord } from './is-record';
+export { tryParseJson, unlessThrown } from './unless-thrown';
 export { sumOf } from './sum';
 export { normalizeText, shellWord } from './shell-text';

@@ -1,4 +1,4 @@
-import { fromBase64Url, ORDINARY_CATEGORIES, toBase64Url, type Category } from '@concordat/protocol';
+import { fromBase64Url, ORDINARY_CATEGORIES, toBase64Url, type Category, unlessThrown } from '@concordat/protocol';
 import { refuse, type BallotRefusal } from './refusal';
 import type { OutcomeRule } from './rule';
 
@@ -21,13 +21,8 @@ export const proposalToJson = ({ category, value }: BallotProposal): object => (
   value: toBase64Url(value),
 });
 
-function bytesOf(text: unknown): Uint8Array | undefined {
-  try {
-    return typeof text === 'string' && text !== '' ? fromBase64Url(text) : undefined;
-  } catch {
-    return undefined;
-  }
-}
+const bytesOf = (text: unknown): Uint8Array | undefined =>
+  unlessThrown(() => (typeof text === 'string' && text !== '' ? fromBase64Url(text) : undefined));
 
 /**
  * The fields of a question that `readProposal` checks. A question with a proposal must specify public (non-secret)

@@ -6,6 +6,7 @@ import {
   dropOldest,
   fromBase64Url,
   isAboutState,
+  isRecord,
   utf8Text,
   type Committee,
   type Digest,
@@ -16,7 +17,7 @@ import {
 } from '@concordat/protocol';
 import type { Sandbox } from './applications/sandbox';
 import { Signers } from './changes/signers';
-import { base64Url, isObject } from './checks';
+import { base64Url } from './checks';
 import type { Caller } from './namespaces';
 import type { Delegation } from './requests';
 import { fail, isFailure, type Failure } from './results';
@@ -111,8 +112,8 @@ export class Callers {
 function delegationIn(value: Uint8Array): Delegation | undefined {
   try {
     const request: unknown = JSON.parse(utf8Text(value));
-    const as = isObject(request) ? request['as'] : undefined;
-    if (!isObject(as) || (base64Url(as['key']) ?? base64Url(as['signature'])) !== undefined) return undefined;
+    const as = isRecord(request) ? request['as'] : undefined;
+    if (!isRecord(as) || (base64Url(as['key']) ?? base64Url(as['signature'])) !== undefined) return undefined;
     return { key: as['key'] as string, signature: as['signature'] as string };
   } catch (error) {
     if (error instanceof SyntaxError || error instanceof RangeError) return undefined;

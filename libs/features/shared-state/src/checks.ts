@@ -1,4 +1,4 @@
-import { utf8Length, type Params, type ParamsArgument } from '@concordat/protocol';
+import { isRecord, utf8Length, type Params, type ParamsArgument } from '@concordat/protocol';
 import type { ParamNames, ReasonOf } from './failures/catalogue';
 import { BOUNDS } from './limits';
 import type { Failure } from './results';
@@ -36,9 +36,6 @@ export function invalidField(problem: Problem | undefined): Failure | undefined 
   const field = path.startsWith('.') ? path.slice(1) : `request${path}`;
   return { error: 'INVALID_FIELD', reason: problem.reason, params: { ...problem.params, field } };
 }
-
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export function isJson(json: string): boolean {
   try {
@@ -96,7 +93,7 @@ export const list =
 export function object(required: Checks, optional: Checks = {}): Check {
   const [needed, checks] = [Object.keys(required), new Map(Object.entries({ ...required, ...optional }))];
   return (input) => {
-    if (!isObject(input)) return must(false, 'not_object');
+    if (!isRecord(input)) return must(false, 'not_object');
     for (const [field, each] of Object.entries(input)) {
       const check = checks.get(field);
       const wrong = check === undefined ? must(false, 'unknown_field') : check(each);
@@ -116,7 +113,7 @@ export function operation(shapes: Readonly<Record<string, Shape>>, common: Check
   for (const [op, [required, optional]] of Object.entries(shapes))
     checks.set(op, object({ op: () => undefined, ...required }, { ...optional, ...common }));
   return (input) => {
-    if (!isObject(input)) return must(false, 'not_object');
+    if (!isRecord(input)) return must(false, 'not_object');
     const check = checks.get(input['op']);
     return check === undefined
       ? inside('.op', must(false, 'not_choice', { choices: Object.keys(shapes) }))

@@ -4,13 +4,12 @@ import { type StoredKey } from '@concordat/crypto';
 import { type SignatureScheme } from '@concordat/protocol';
 import {
   type FileOwner,
+  fileStep,
   makeFile,
   makeKey,
-  messageOf,
   readMemberKey,
   replaceFile,
   systemCode,
-  usageError,
   writing,
 } from '@concordat/tooling';
 
@@ -63,13 +62,11 @@ export class Files {
   /** Creates a directory that only its owner can access. Returns false if it exists. Throws a CliError on failure. */
   folder(path: string): boolean {
     if (this.owner !== undefined && !existsSync(dirname(path))) this.folder(dirname(path));
-    try {
+    return fileStep(`${path} cannot be created`, () => {
       const isNew = mkdirSync(path, { recursive: true, mode: 0o700 }) !== undefined;
       if (isNew) this.adopt(path);
       return isNew;
-    } catch (thrown) {
-      throw usageError(`${path} cannot be created (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-    }
+    });
   }
 
   /** Writes a file atomically. Throws a CliError on failure. */

@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { must } from '@concordat/client/internal';
 import { parseExactly } from '@concordat/client/verify';
 import { DraftFile } from '@concordat/files';
-import { asciiBytes, Writer } from '@concordat/protocol';
+import { asciiBytes, unlessThrown, Writer } from '@concordat/protocol';
 import {
   headerFields,
   type Snapshot,
@@ -43,17 +43,14 @@ export function isSnapshotFile(file: string): boolean {
 }
 
 /** Returns the swarm id and the last sequence in a snapshot's header, unverified. Returns undefined if it has none. */
-export function peekSnapshot(file: string): Pick<Snapshot, 'swarmId' | 'sequence'> | undefined {
-  try {
-    return reading(file, (take) => {
+export const peekSnapshot = (file: string): Pick<Snapshot, 'swarmId' | 'sequence'> | undefined =>
+  unlessThrown(() =>
+    reading(file, (take) => {
       take(FIRST_LINE.length);
       const fields = headerFields(parseExactly(take(take(4).readUInt32BE()).toString()));
       return { swarmId: fields.digest('swarm_id'), sequence: fields.count('sequence') };
-    });
-  } catch {
-    return undefined;
-  }
-}
+    }),
+  );
 
 /** Reads and verifies a snapshot file. Throws a CertificateError if it is invalid, or the file system's error. */
 export const readSnapshot = (file: string, trust: SnapshotTrust): Snapshot =>

@@ -12,7 +12,7 @@ import {
 import { type Digest, type Genesis, swarmId, toBase64Url, isId } from '@concordat/protocol';
 import { z } from 'zod';
 import { readGenesis } from './genesis-setting';
-import { ADDRESS_SETTINGS, type Environment, readSettings, type SettingProblem, SettingsError } from './settings';
+import { COMMON_SETTINGS, type Environment, readSettings, type SettingProblem, SettingsError } from './settings';
 
 /** The settings of every guard that signs notes with its own key. */
 export const GUARD_SETTINGS = {
@@ -30,7 +30,7 @@ export const GUARD_SETTINGS = {
     .string()
     .refine((text) => text === '' || isId(text), 'must match [A-Za-z0-9_-]{1,63}')
     .default(''),
-  ...ADDRESS_SETTINGS,
+  ...COMMON_SETTINGS,
 };
 
 /** A guard's name, swarm, signing key and appointment. */

@@ -44,7 +44,8 @@ export { PAGE_SOURCE, type PageAsk, type PageSource } from './page/page-source';
 export { type FieldProblem, invalidFields, parsed } from './parsed';
 export { type ObservedMessage, MemberTraffic } from './traffic/member-traffic';
 export {
-  ADDRESS_SETTINGS,
+  COMMON_DEFAULTS,
+  COMMON_SETTINGS,
   choiceSetting,
   type Environment,
   flagSetting,

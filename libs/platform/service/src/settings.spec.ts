@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ADDRESS_SETTINGS, integerSetting, readSettings } from './settings';
+import { COMMON_SETTINGS, integerSetting, readSettings } from './settings';
 
 const SCHEMAS = { FOLDER: z.string(), PORT: integerSetting(1, 100) };
 
@@ -18,7 +18,7 @@ describe('settings from the environment', () => {
   });
 
   it.each(['nats://me:hidden', 'me:hidden'])('hide an invalid broker URL in the error message: %s', (url) => {
-    const { NATS_URL, CORS_ORIGINS } = ADDRESS_SETTINGS;
+    const { NATS_URL, CORS_ORIGINS } = COMMON_SETTINGS;
     const env = { NATS_URL: url, CORS_ORIGINS: 'http://a/b' };
     const [broker, origins] = readSettings({ NATS_URL, CORS_ORIGINS }, {}, env).problems;
     expect(broker).toMatchObject({

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { brokerAddresses } from '@concordat/nats';
+import { LOG_LEVELS } from '@concordat/telemetry';
 import { z } from 'zod';
 import { normalizeSetting } from './normalize-input';
 
@@ -66,8 +67,16 @@ const brokerSetting = z.string().transform((text, context) => {
 /** Accepts a host name or an IP address. A port is rejected, because it would be resolved as part of the name. */
 const isHost = (text: string): boolean => isIP(text) !== 0 || /^[A-Za-z0-9._-]+$/.test(text);
 
-/** The settings for a service's broker connection and HTTP server. */
-export const ADDRESS_SETTINGS = {
+/** The defaults of COMMON_SETTINGS that their schemas lack, except the port, which differs between services. */
+export const COMMON_DEFAULTS = {
+  NATS_URL: 'nats://127.0.0.1:4222',
+  HTTP_HOST: '127.0.0.1',
+  LOG_LEVEL: 'info',
+  LOG_PRETTY: 'false',
+};
+
+/** The settings for a service's broker connection, HTTP server and log. */
+export const COMMON_SETTINGS = {
   /**
    * Broker address, `nats://[user:password@]host:port`, or a comma-separated list (the first is preferred). `tls://`
    * requires TLS.
@@ -121,6 +130,10 @@ export const ADDRESS_SETTINGS = {
   CORS_ORIGINS: listSetting(isOrigin, 'must be a comma-separated list of origins such as https://example.org').default(
     [],
   ),
+  /** Lowest level that the process logs. */
+  LOG_LEVEL: choiceSetting(...LOG_LEVELS),
+  /** Log human-readable lines instead of JSON. */
+  LOG_PRETTY: flagSetting,
 };
 
 const HIDDEN = 'the given value (hidden)';

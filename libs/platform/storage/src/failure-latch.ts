@@ -1,5 +1,5 @@
-import { asFailure, type FileOperation, type StorageFailure } from './errors';
-import type { StorageFile, Synced } from './file-system';
+import { asFailure, type FileOperation, StorageFailure } from './errors';
+import { type StorageFile, type Synced } from './file-system';
 
 /**
  * Converts platform errors to a StorageFailure. After the first failure, every later operation fails with that same
@@ -53,4 +53,21 @@ export class FailureLatch {
     this.first ??= asFailure(path, operation, error);
     return this.first;
   }
+}
+
+/** Writes all bytes at an offset, continuing after partial writes. Throws a StorageFailure. */
+export function writeAll(
+  latch: FailureLatch,
+  path: string,
+  file: StorageFile,
+  bytes: Uint8Array,
+  offset: number,
+): void {
+  latch.run(path, 'write', () => {
+    for (let done = 0; done < bytes.length;) {
+      const took = file.write(bytes.subarray(done), offset + done);
+      if (took <= 0) throw new StorageFailure(path, 'write', new Error('no bytes were written'));
+      done += took;
+    }
+  });
 }

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { encodeGroup, type GroupRole, type LogRecord, type SegmentScan } from '@concordat/records';
-import { StorageFailure } from './errors';
-import type { FailureLatch } from './failure-latch';
+import { type FailureLatch, writeAll } from './failure-latch';
 import type { FileSystem, StorageFile, Synced } from './file-system';
 import { ScratchBuffer } from './scratch-buffer';
 import type { SegmentName } from './segment-names';
@@ -118,14 +117,7 @@ export class Segment {
   }
 
   private write(bytes: Uint8Array): void {
-    const { path } = this.name;
-    this.latch.run(path, 'write', () => {
-      for (let done = 0; done < bytes.length;) {
-        const took = this.file.write(bytes.subarray(done), this.end + done);
-        if (took <= 0) throw new StorageFailure(path, 'write', new Error('no bytes were written'));
-        done += took;
-      }
-    });
+    writeAll(this.latch, this.name.path, this.file, bytes, this.end);
     this.end += bytes.length;
   }
 

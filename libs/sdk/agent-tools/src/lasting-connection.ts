@@ -1,4 +1,5 @@
 import { type ConnectOptions, StateError, type SwarmClient } from '@concordat/client';
+import { unlessAborted } from '@concordat/client/internal';
 import { CliError, EXIT, messageOf } from '@concordat/tooling';
 
 /** Provides a swarm client to tasks, which may run concurrently. */
@@ -34,15 +35,6 @@ const identityOf = ({ genesis, servers, members = [] }: ConnectOptions): string 
 
 /** Returns true if an error is a response from the members, which shows that the connection works. */
 const isAnswer = (thrown: unknown): boolean => thrown instanceof StateError && thrown.code !== 'UNKNOWN_OUTCOME';
-
-function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal?.reason as Error);
-    if (signal?.aborted === true) abort();
-    signal?.addEventListener('abort', abort);
-    void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
-  });
-}
 
 /**
  * A connection for long-running servers, which survives restarts of the swarm. It connects on first use. After a

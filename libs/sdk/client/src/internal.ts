@@ -95,3 +95,4 @@ export {
   newestFirst,
 } from './actions/ticket-states';
 export { MOVE_STATE, writableStore } from './approvals/default-files';
+export { unlessAborted } from './swarm/waiting';

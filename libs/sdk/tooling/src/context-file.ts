@@ -8,8 +8,9 @@ import {
   type SwarmContext,
   withPaths,
 } from '@concordat/client/internal';
-import { replaceFile, systemCode } from '@concordat/files';
-import { CliError, EXIT, messageOf, usageError } from './errors';
+import { replaceFile } from '@concordat/files';
+import { CliError, EXIT } from './errors';
+import { fileStep } from './output-file';
 
 export {
   CONTEXT_FILE,
@@ -33,15 +34,12 @@ export function contextText(file: string, context: SwarmContext): string {
 
 /** Writes a context file atomically, replacing any existing file. Throws a CliError on failure. */
 export function writeContextFile(file: string, context: SwarmContext): void {
-  try {
+  fileStep(`the context cannot be written to ${file}`, () => {
     const text = contextText(file, context);
     // A file that no client can read must not replace a valid one.
     contextFromJson(JSON.parse(text));
     replaceFile(file, text);
-  } catch (thrown) {
-    const reason = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`the context cannot be written to ${file} (${reason}).`, { cause: thrown });
-  }
+  });
 }
 
 /** Runs a function of the client's resolver, and converts its errors to CliErrors. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { makeFile, systemCode } from '@concordat/files';
+import { makeFile } from '@concordat/files';
 import {
   createEpochTable,
   digest,
@@ -19,8 +19,9 @@ import {
   type SignatureScheme,
   type TableGuard,
 } from '@concordat/protocol';
-import { messageOf, usageError } from './errors';
+import { usageError } from './errors';
 import { readJson } from './input-file';
+import { fileStep } from './output-file';
 
 /** Maximum size of a genesis file. A genesis with a thousand members is smaller than 1 MiB. */
 const GENESIS_BYTES_MAX = 16 * 1024 * 1024;
@@ -122,12 +123,8 @@ export function readGenesisFile(path: string): Genesis {
  * different swarm, and existing members would start voting in it. Throws a CliError on failure.
  */
 export function writeGenesisFile(path: string, genesis: Genesis): void {
-  let isNew: boolean;
-  try {
-    isNew = makeFile(path, genesisText(genesis), { mode: 0o644 });
-  } catch (thrown) {
-    const reason = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`the genesis cannot be written to ${path} (${reason}).`, { cause: thrown });
-  }
+  const isNew = fileStep(`the genesis cannot be written to ${path}`, () =>
+    makeFile(path, genesisText(genesis), { mode: 0o644 }),
+  );
   if (!isNew) throw usageError(`${path} already exists; a genesis is never overwritten.`);
 }

@@ -20,6 +20,7 @@ import {
   quickFetch,
 } from '@concordat/client/internal';
 import { systemCode } from '@concordat/files';
+import { unlessThrown } from '@concordat/protocol';
 import type { z } from 'zod';
 import { commandLine } from './command-line';
 import { CliError, EXIT, exitCodeOfStatus, messageOf, usageError, type DocumentedCode } from './errors';
@@ -158,10 +159,4 @@ function refusalIn(status: number, text: string): { readonly code: string; reado
     : { code, message };
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return parseResponse(text);
-  } catch {
-    return undefined;
-  }
-}
+const parseJson = (text: string): unknown => unlessThrown(() => parseResponse(text));

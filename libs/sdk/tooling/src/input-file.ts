@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { fileJson, fileText } from '@concordat/crypto';
 import { systemCode } from '@concordat/files';
+import { tryParseJson } from '@concordat/protocol';
 import { CliError, messageOf, usageError } from './errors';
 
 /** Maximum size of an epoch chain file. A larger file is rejected before it is parsed. */
@@ -44,13 +45,8 @@ export const readText = (file: string, what: string, bytesMax?: number): string 
   readWith(fileText, file, what, bytesMax);
 
 /** Returns true if the text is a JSON object whose `format` field equals `format`. */
-export function hasFormat(text: string, format: string): boolean {
-  try {
-    return (JSON.parse(text) as { readonly format?: unknown } | null)?.format === format;
-  } catch {
-    return false;
-  }
-}
+export const hasFormat = (text: string, format: string): boolean =>
+  (tryParseJson(text) as { readonly format?: unknown } | null | undefined)?.format === format;
 
 /** Reads a ballot record that `concordat ballot tally --out` wrote. Throws a CliError on failure. */
 export const readBallot = (file: string): string => readText(file, 'record', BALLOT_BYTES_MAX);

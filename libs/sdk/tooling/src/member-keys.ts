@@ -52,19 +52,15 @@ function freshKey(folder: string, node: NodeId, scheme: SignatureScheme): Stored
 }
 
 /** Reads a key file. Throws a CliError on failure. */
-export function readMemberKey(path: string): StoredKey {
-  try {
-    return readKeyFile(path);
-  } catch (thrown) {
-    if (thrown instanceof KeyFileError) throw usageError(`${thrown.message}.`, { cause: thrown });
-    throw thrown;
-  }
-}
+export const readMemberKey = (path: string): StoredKey => withUsageError(() => readKeyFile(path));
 
 /** Generates a key and writes it to a new file. Throws a CliError on failure. */
-export function makeKey(file: string, scheme: SignatureScheme, replaces?: string): StoredKey {
+export const makeKey = (file: string, scheme: SignatureScheme, replaces?: string): StoredKey =>
+  withUsageError(() => createKeyFile(file, scheme, replaces));
+
+function withUsageError(access: () => StoredKey): StoredKey {
   try {
-    return createKeyFile(file, scheme, replaces);
+    return access();
   } catch (thrown) {
     if (thrown instanceof KeyFileError) throw usageError(`${thrown.message}.`, { cause: thrown });
     throw thrown;

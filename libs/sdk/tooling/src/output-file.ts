@@ -2,14 +2,16 @@ import { writeFileSync } from 'node:fs';
 import { systemCode } from '@concordat/files';
 import { messageOf, usageError } from './errors';
 
-/** Converts an error of the file system into a CliError that names `subject`. */
-export function writing<T>(subject: string, act: () => T): T {
+/** Converts an error of the file system into a CliError, whose message is `failure` and the error's code. */
+export function fileStep<T>(failure: string, act: () => T): T {
   try {
     return act();
   } catch (thrown) {
-    throw usageError(`${subject} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
+    throw usageError(`${failure} (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
   }
 }
+
+export const writing = <T>(subject: string, act: () => T): T => fileStep(`${subject} cannot be written`, act);
 
 /** Writes an output file in place, because the user may name a pipe or a link. Throws a CliError on failure. */
 export const writeOut = (file: string, content: string | Uint8Array): void =>

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { replaceFile, systemCode } from '@concordat/files';
+import { replaceFile } from '@concordat/files';
 import { type Genesis, type Predecessor, PREDECESSOR_SNAPSHOT } from '@concordat/protocol';
-import { messageOf, usageError } from './errors';
+import { usageError } from './errors';
+import { fileStep } from './output-file';
 
 /** The snapshot from which a new swarm starts. Both fields are absent for a swarm that starts empty. */
 export interface SnapshotStart {
@@ -20,10 +21,7 @@ export function checkSnapshotStart(folder: string, asked: SnapshotStart, { prede
 /** Copies the snapshot into the directory of the genesis, where members look for it. Throws a CliError on failure. */
 export function keepSnapshot(folder: string, { fromSnapshot }: SnapshotStart): void {
   if (fromSnapshot === undefined) return;
-  try {
-    replaceFile(join(folder, PREDECESSOR_SNAPSHOT), { copyOf: fromSnapshot });
-  } catch (thrown) {
-    const reason = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`${fromSnapshot} cannot be copied to ${folder} (${reason}).`, { cause: thrown });
-  }
+  fileStep(`${fromSnapshot} cannot be copied to ${folder}`, () =>
+    replaceFile(join(folder, PREDECESSOR_SNAPSHOT), { copyOf: fromSnapshot }),
+  );
 }

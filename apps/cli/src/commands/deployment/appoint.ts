@@ -4,11 +4,10 @@ import { appointmentText, appointWith } from '@concordat/local-swarm';
 import { equalBytes, fromBase64Url, toBase64Url } from '@concordat/protocol';
 import {
   EXIT,
-  messageOf,
+  fileStep,
   readGenesisFile,
   readMemberKey,
   renderFields,
-  systemCode,
   usageError,
   type ExitCode,
 } from '@concordat/tooling';
@@ -82,12 +81,7 @@ function keyOf({ publicKey, keyFile }: AppointOptions): Uint8Array {
 }
 
 function write(file: string, appointment: SignedAppointment): void {
-  try {
-    writeFileSync(file, appointmentText(appointment));
-  } catch (thrown) {
-    const why = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`the appointment cannot be written to ${file} (${why}).`, { cause: thrown });
-  }
+  fileStep(`the appointment cannot be written to ${file}`, () => writeFileSync(file, appointmentText(appointment)));
 }
 
 function publicKeyArgument(text: string): Uint8Array {

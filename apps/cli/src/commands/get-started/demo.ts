@@ -1,16 +1,7 @@
 import { accessSync, constants, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { FILES, runPayDemo, type StepReport } from '@concordat/lab';
-import {
-  CliError,
-  commandLine,
-  EXIT,
-  messageOf,
-  processLifetime,
-  systemCode,
-  usageError,
-  type ExitCode,
-} from '@concordat/tooling';
+import { CliError, commandLine, EXIT, processLifetime, usageError, type ExitCode, writing } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { type Session } from '../../session';
 import { toCliError } from '../../state/connection';
@@ -60,13 +51,10 @@ async function pay({ keep }: PayOptions, session: Session): Promise<ExitCode> {
  */
 function prepare(folder: string): void {
   const taken = Object.values(FILES).find((name) => existsSync(join(folder, name)));
-  try {
+  writing(`--keep: the directory ${folder}`, () => {
     mkdirSync(folder, { recursive: true });
     accessSync(folder, constants.W_OK);
-  } catch (thrown) {
-    const reason = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`--keep: the directory ${folder} cannot be written (${reason}).`, { cause: thrown });
-  }
+  });
   if (taken !== undefined) throw usageError(`--keep: ${join(folder, taken)} exists: choose another directory.`);
 }
 

@@ -1,5 +1,6 @@
 import { fromBase64Url, toBase64Url } from '../bytes';
 import { MEMBERS_MAX } from '../epochs/epoch-table';
+import { unlessThrown } from '../unless-thrown';
 import { refuse, type Refusal } from './refusal';
 import type { Approval } from './system-request';
 
@@ -28,9 +29,5 @@ export function parseApprovalsText(text: string): Approval[] | Refusal {
 function approvalOf(item: string): Approval | undefined {
   const [, key, signature] = ITEM.exec(item) ?? [];
   if (key === undefined || signature === undefined) return undefined;
-  try {
-    return { publicKey: fromBase64Url(key), signature: fromBase64Url(signature) };
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => ({ publicKey: fromBase64Url(key), signature: fromBase64Url(signature) }));
 }

@@ -1,6 +1,7 @@
 import { asciiBytes, concatBytes, fromBase64Url, toBase64Url } from '../bytes';
 import { digestBytes } from '../hash';
 import type { Digest } from '../ids';
+import { unlessThrown } from '../unless-thrown';
 
 /** How long a client makes an access proof valid, and how far ahead a member accepts its expiry (Spec §17.6). */
 export const ACCESS_PROOF_MS = { lifetime: 300_000, aheadMax: 900_000 } as const;
@@ -40,9 +41,5 @@ export const isAccessProof = (bearer: string): boolean => bearer.startsWith(PREF
 export function decodeAccessProof(bearer: string): AccessProof | undefined {
   const [, client = '', nodeId = '', expiresAt, signature] = PROOF.exec(bearer) ?? [];
   if (signature === undefined) return undefined;
-  try {
-    return { client, nodeId, expiresAt: Number(expiresAt), signature: fromBase64Url(signature) };
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => ({ client, nodeId, expiresAt: Number(expiresAt), signature: fromBase64Url(signature) }));
 }

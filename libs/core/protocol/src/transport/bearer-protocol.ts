@@ -1,4 +1,5 @@
 import { fromBase64Url, toBase64Url } from '../bytes';
+import { unlessThrown } from '../unless-thrown';
 import { utf8Bytes, utf8Text } from '../utf8';
 
 /** The characters allowed in a WebSocket subprotocol name (a `token` in RFC 9110). */
@@ -30,9 +31,5 @@ export function bearerProtocol(text: string): string {
 export function tokenOfProtocol(protocol: string): string | undefined {
   if (protocol.startsWith(PLAIN)) return protocol.slice(PLAIN.length);
   if (!protocol.startsWith(ENCODED)) return undefined;
-  try {
-    return utf8Text(fromBase64Url(protocol.slice(ENCODED.length)));
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => utf8Text(fromBase64Url(protocol.slice(ENCODED.length))));
 }

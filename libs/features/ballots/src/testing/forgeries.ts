@@ -1,5 +1,5 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { Writer } from '@concordat/protocol';
+import { unlessThrown, Writer } from '@concordat/protocol';
 import { hashToScalar, ristrettoGroup as group, type Ciphertext, type RistrettoPoint } from '@concordat/threshold';
 import {
   decodeChoice,
@@ -68,13 +68,7 @@ export function simulatedChoice(statement: ChoiceStatement, values: readonly big
   return encodeChoice(head, { bits: values.map(() => answers), sumResponse });
 }
 
-function rootOf(square: bigint): bigint | undefined {
-  try {
-    return Fn.sqrt(square);
-  } catch {
-    return undefined;
-  }
-}
+const rootOf = (square: bigint): bigint | undefined => unlessThrown(() => Fn.sqrt(square));
 
 /**
  * Builds the forged vote described by Bernhard, Pereira and Warinschi. The attack works if the proof's challenge is a

@@ -1,4 +1,4 @@
-import { isObject } from '../checks';
+import { isRecord } from '@concordat/protocol';
 
 /**
  * Returns tokens that are equal for two JSON texts exactly if their values are equal (Spec §19.6). `canonicalJson` would
@@ -12,7 +12,7 @@ export function inputTokens(json: string): string[] {
     if (Array.isArray(value)) {
       tokens.push(`[${value.length}`);
       for (const item of value) values.push(item);
-    } else if (isObject(value)) {
+    } else if (isRecord(value)) {
       const names = Object.keys(value).sort();
       tokens.push(`{${names.length}`);
       for (const name of names) values.push(name, value[name]);

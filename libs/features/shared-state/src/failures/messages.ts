@@ -1,5 +1,4 @@
-import { fillTemplate } from '@concordat/protocol';
-import { isObject } from '../checks';
+import { fillTemplate, isRecord } from '@concordat/protocol';
 import { plainMessage } from '../plain-messages';
 import { isFailure, type Failure } from '../results';
 import { FAILURE_MESSAGES } from './catalogue';
@@ -15,9 +14,9 @@ export function failureMessage({ error, reason, params = {}, message = error }: 
 
 /** Converts a result that is a failure, or the failure of a change in the result of its approval. */
 export function mapFailure<T>(result: T, convert: (failure: Failure) => Failure): T {
-  if (!isObject(result)) return result;
+  if (!isRecord(result)) return result;
   const ofChange = result['result'];
-  if (isObject(ofChange) && isFailure(ofChange)) return { ...result, result: convert(ofChange) };
+  if (isRecord(ofChange) && isFailure(ofChange)) return { ...result, result: convert(ofChange) };
   return isFailure(result) ? (convert(result) as T) : result;
 }
 

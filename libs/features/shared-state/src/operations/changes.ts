@@ -1,6 +1,6 @@
-import { tableChangeRefusal, utf8Length } from '@concordat/protocol';
+import { isRecord, tableChangeRefusal, utf8Length } from '@concordat/protocol';
 import { CHANGE_BOUNDS } from '../changes/types';
-import { base64Url, count, hexDigest, isObject, must, object, type Check, type Shape } from '../checks';
+import { base64Url, count, hexDigest, must, object, type Check, type Shape } from '../checks';
 import type { OperationTable } from './entry';
 
 const OVERRIDE_DEPTH_MAX = 4;
@@ -12,7 +12,7 @@ const isShallow = (value: unknown, depth: number): boolean =>
 
 const command: Check = (value) =>
   must(
-    isObject(value) &&
+    isRecord(value) &&
       isShallow(value, OVERRIDE_DEPTH_MAX) &&
       utf8Length(JSON.stringify(value)) <= CHANGE_BOUNDS.overrideBytes,
     'not_command',
@@ -23,7 +23,7 @@ function changeWith(request: Check): Check {
   const ofState = object({ request });
   const ofOverride = object({ command });
   return (value) => {
-    if (!isObject(value)) return must(false, 'not_object');
+    if (!isRecord(value)) return must(false, 'not_object');
     const { kind, ...fields } = value;
     if (kind === 'state') return ofState(fields);
     return kind === 'override' ? ofOverride(fields) : tableChangeRefusal(value);

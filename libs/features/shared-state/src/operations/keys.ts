@@ -1,18 +1,5 @@
-import {
-  count,
-  flag,
-  integer,
-  isObject,
-  key,
-  list,
-  must,
-  object,
-  oneOf,
-  operation,
-  prefix,
-  text,
-  type Check,
-} from '../checks';
+import { isRecord } from '@concordat/protocol';
+import { count, flag, integer, key, list, must, object, oneOf, operation, prefix, text, type Check } from '../checks';
 import { BOUNDS } from '../limits';
 import { RELATIONS } from '../requests';
 import type { OperationTable } from './entry';
@@ -30,7 +17,7 @@ const ofKey = object(
 );
 const ofLock = object({ lock: key, fence: integer(1) });
 const comparison: Check = (input) => {
-  if (isObject(input) && 'lock' in input) return ofLock(input);
+  if (isRecord(input) && 'lock' in input) return ofLock(input);
   const fields = Object.keys(COMPARED);
   return (
     ofKey(input) ??

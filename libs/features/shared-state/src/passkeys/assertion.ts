@@ -3,12 +3,12 @@ import {
   concatBytes,
   equalBytes,
   fromBase64Url,
+  isRecord,
   toBase64Url,
   utf8Text,
   type Hash,
 } from '@concordat/protocol';
 import { bytesOf } from '../callers';
-import { isObject } from '../checks';
 import { relyingPartyOf } from './identity';
 import { passkeyScheme } from './signatures';
 import type { PasskeyAssertion, PasskeyCredential } from './types';
@@ -38,7 +38,7 @@ function parseJson(bytes: Uint8Array): unknown {
 /** Browsers may add fields and change their order, so the text is parsed and not compared with a template. */
 function clientDataProblem(bytes: Uint8Array, origin: string, challenge: Uint8Array): AssertionProblem | undefined {
   const data = parseJson(bytes);
-  if (!isObject(data) || data['type'] !== 'webauthn.get') return 'assertion_malformed';
+  if (!isRecord(data) || data['type'] !== 'webauthn.get') return 'assertion_malformed';
   if (data['challenge'] !== toBase64Url(challenge)) return 'assertion_for_other_vote';
   const isFramed = (data['crossOrigin'] ?? false) !== false || data['topOrigin'] !== undefined;
   return data['origin'] !== origin || isFramed ? 'assertion_for_other_origin' : undefined;

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs
 import { dirname, join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { renameFile } from '@concordat/files';
-import { swarmId } from '@concordat/protocol';
+import { swarmId, unlessThrown } from '@concordat/protocol';
 import { CliError, keyFileOf, readGenesisFile, replaceFile, usageError } from '@concordat/tooling';
 
 /**
@@ -50,13 +50,7 @@ function keepDamaged(file: string): void {
 }
 
 /** Returns a file's text, or undefined if the file is missing or unreadable. */
-function textIn(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return undefined;
-  }
-}
+const textIn = (file: string): string | undefined => unlessThrown(() => readFileSync(file, 'utf8'));
 
 /**
  * Returns the problem with a genesis file, or undefined if the file is valid and belongs to the swarm that the members

@@ -6,12 +6,11 @@ import {
   checkSnapshotStart,
   createGenesis,
   createMemberKeys,
+  fileStep,
   keepSnapshot,
   keyFileOf,
-  messageOf,
   OPERATOR_KEY,
   readGenesisFile,
-  systemCode,
   usageError,
   writeGenesisFile,
 } from '@concordat/tooling';
@@ -120,13 +119,7 @@ function createState(
   { swarm, nodes, form }: { readonly swarm: string; readonly nodes: number; readonly form: SwarmForm & OperatorForm },
 ): void {
   const operatorThreshold = foundingThreshold(form);
-  try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-  } catch (thrown) {
-    throw usageError(`the directory ${folder} cannot be created (${systemCode(thrown) ?? messageOf(thrown)}).`, {
-      cause: thrown,
-    });
-  }
+  fileStep(`the directory ${folder} cannot be created`, () => mkdirSync(folder, { recursive: true, mode: 0o700 }));
   const settings = settingsOf(form, nodes);
   const members = createMemberKeys(folder, nodes, 'ed25519', needsBlsKeys(settings));
   const operators = createOperatorKeys(folder, form.operators ?? 1, 'ed25519').map(({ publicKey }) => publicKey);

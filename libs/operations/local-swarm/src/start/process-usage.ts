@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { unlessThrown } from '@concordat/protocol';
 
 /** The work that a process has done since it was started. */
 export interface ProcessUsage {
@@ -42,13 +43,7 @@ export const parseWindows = (text: string): Entry[] =>
     { cpuMs: Number(ticks) / WINDOWS_TICKS_PER_MS, ioCalls: Number(calls) },
   ]);
 
-function textOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'latin1');
-  } catch {
-    return '';
-  }
-}
+const textOrEmpty = (file: string): string => unlessThrown(() => readFileSync(file, 'latin1')) ?? '';
 
 /** Reads `/proc`, because small container images do not include `ps`. Some kernels have no `io` file. */
 function fromProc(pid: number): Entry[] {

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GUARDS } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
-import { makeFile, messageOf, systemCode, usageError } from '@concordat/tooling';
+import { fileStep, makeFile, usageError } from '@concordat/tooling';
 import { z } from 'zod';
 
 const IDENTITY_LABEL = 'concordat/identity';
@@ -78,11 +78,9 @@ export const withoutOfflineKeys = (secrets: readonly IdentitySecret[]): readonly
   });
 
 function entriesOf(folder: string) {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
-  } catch (thrown) {
-    throw usageError(`${folder} cannot be read (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-  }
+  return fileStep(`${folder} cannot be read`, () =>
+    readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1)),
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 import { ApiError, type ErrorBody, errorReply } from '@concordat/api/api-error';
-import { InvariantError, writeJson } from '@concordat/protocol';
+import { InvariantError, unlessThrown, writeJson } from '@concordat/protocol';
 import { type MessageHandler } from '@nestjs/microservices';
 import { type ServiceMsg } from 'nats';
 import { firstValueFrom, isObservable } from 'rxjs';
@@ -62,13 +62,8 @@ const MESSAGE_LENGTH_MAX = 1_024;
 const MEMBER_IN_FLIGHT_MAX = 2_048;
 
 /** The NATS client decodes headers on their first use, and throws if they are malformed. They then count as absent. */
-function headerOf(message: ServiceMsg, name: string): string | undefined {
-  try {
-    return message.headers?.get(name) || undefined;
-  } catch {
-    return undefined;
-  }
-}
+const headerOf = (message: ServiceMsg, name: string): string | undefined =>
+  unlessThrown(() => message.headers?.get(name) || undefined);
 
 type Responder = Pick<ServiceMsg, 'respond' | 'respondError'>;
 

@@ -20,7 +20,7 @@ import type { KeySigner, Signed } from '@concordat/guards';
 import { equalBytes, leafHash, toHex, utf8Bytes, utf8Text, type Digest, type Hash } from '@concordat/protocol';
 import { Coalesced } from '../coalesced';
 import { BufferFull, StorageCorruption, StorageFailure } from '../errors';
-import { FailureLatch } from '../failure-latch';
+import { FailureLatch, writeAll } from '../failure-latch';
 import { untilSynced, type FileSystem, type StorageFile } from '../file-system';
 import { nodeFileSystem } from '../node-file-system';
 import { listSegments, segmentName } from '../segment-names';
@@ -28,7 +28,7 @@ import { hasExpired, type RetentionLimits } from './archive-catalog';
 import { type DeletionObserver, LogArchive } from './log-archive';
 import { verifyBookmark, encodeBookmark } from './log-bookmark';
 import { encodeLine } from './log-line';
-import { lineBytes, loadSegment, LogDamage, LogSegment, writeAll } from './log-segment';
+import { lineBytes, loadSegment, LogDamage, LogSegment } from './log-segment';
 
 /** The location and limits of an audit log. */
 export interface AuditLogOptions {

@@ -1,10 +1,9 @@
 import { type LogChain } from '@concordat/audit-log';
 import { utf8Bytes } from '@concordat/protocol';
-import type { FileSystem, StorageFile } from '../file-system';
-import type { FailureLatch } from '../failure-latch';
+import type { FileSystem } from '../file-system';
+import { type FailureLatch, writeAll } from '../failure-latch';
 import { readPart } from '../segment-files';
 import type { SegmentName } from '../segment-names';
-import { StorageFailure } from '../errors';
 import { decodeLine, syncedBefore } from './log-line';
 
 const LINE_FEED = 0x0a;
@@ -145,23 +144,6 @@ function makeDurable(
   } finally {
     file.close();
   }
-}
-
-/** Writes all bytes at an offset, continuing after partial writes. Throws a StorageFailure. */
-export function writeAll(
-  latch: FailureLatch,
-  path: string,
-  file: StorageFile,
-  bytes: Uint8Array,
-  offset: number,
-): void {
-  latch.run(path, 'write', () => {
-    for (let done = 0; done < bytes.length;) {
-      const took = file.write(bytes.subarray(done), offset + done);
-      if (took <= 0) throw new StorageFailure(path, 'write', new Error('no bytes were written'));
-      done += took;
-    }
-  });
 }
 
 /** Encodes a line as UTF-8. */

@@ -10,8 +10,7 @@ import {
   type LogRecord,
 } from '@concordat/records';
 import { BLOCK_PREFIX, blockSegmentName } from './block-location';
-import { StorageFailure } from '../errors';
-import type { FailureLatch } from '../failure-latch';
+import { type FailureLatch, writeAll } from '../failure-latch';
 import type { FileSystem } from '../file-system';
 import { BLOCK_KINDS, decodeGap, encodeGap, type Gap } from './gaps';
 import { firstUnpruned } from './prune-marks';
@@ -75,13 +74,7 @@ function put(
   let offset = 0;
   try {
     for (const part of parts) {
-      latch.run(temporary, 'write', () => {
-        for (let done = 0; done < part.length;) {
-          const took = file.write(part.subarray(done), offset + done);
-          if (took <= 0) throw new StorageFailure(temporary, 'write', new Error('no bytes were written'));
-          done += took;
-        }
-      });
+      writeAll(latch, temporary, file, part, offset);
       offset += part.length;
     }
     latch.run(temporary, 'sync', () => file.dataSyncNow());

@@ -1,6 +1,7 @@
 import { type Ticket } from '@concordat/client';
+import { isRecord } from '@concordat/protocol';
 import { shortened } from '@concordat/tooling';
-import { fieldsOf, isFields, itemsOf, type Reply, resultReply, textAt, withFields } from './json-rpc';
+import { fieldsOf, itemsOf, type Reply, resultReply, textAt, withFields } from './json-rpc';
 import { ReplyError } from './reply-outcome';
 
 /** The key in `_meta` under which programs find the status of an answer. */
@@ -42,7 +43,7 @@ const SECOND_RUN = 'Repeat the call only if you want the tool to run a second ti
 const LENIENT_KEYWORD = /^(\$schema|\$defs|type|title|description|properties|additionalProperties|required)$/;
 
 const acceptsEmpty = (schema: unknown): boolean =>
-  isFields(schema) &&
+  isRecord(schema) &&
   schema['type'] === 'object' &&
   itemsOf(schema['required']).length === 0 &&
   Object.keys(schema).every((keyword) => LENIENT_KEYWORD.test(keyword));

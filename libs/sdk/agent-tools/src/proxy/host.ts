@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { type Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { dropOldest } from '@concordat/protocol';
+import { dropOldest, isRecord } from '@concordat/protocol';
 import { messageOf } from '@concordat/tooling';
 import { type CallRecord, CONFIRM_MS } from './call-records';
 import {
   errorReply,
   type Fields,
   INVALID_PARAMS,
-  isFields,
   type Message,
   type Reply,
   responseTo,
@@ -55,7 +54,7 @@ export class Host {
     if (statedVersion(request) !== undefined && reply.field === 'result') {
       const resultType = textAt(reply.text, 'resultType') ?? '"complete"';
       this.respond(request, { ...reply, text: withFields(reply.text, { resultType }) }, record);
-    } else if (isFields(request.params['task'])) this.answerAsTask(request, reply, record);
+    } else if (isRecord(request.params['task'])) this.answerAsTask(request, reply, record);
     else this.respond(request, reply, record);
   }
 

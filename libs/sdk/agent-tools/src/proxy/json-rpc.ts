@@ -1,4 +1,4 @@
-import { eachItem, endOfValue, memberTexts, skipSpace } from '@concordat/protocol';
+import { eachItem, endOfValue, isRecord, memberTexts, skipSpace } from '@concordat/protocol';
 
 // The proxy relays the text of a message, and not its parsed value, because parsing rounds large numbers.
 
@@ -28,17 +28,14 @@ export const INTERNAL_ERROR = -32_603;
 export const CANCELLED = 'notifications/cancelled';
 export const PROGRESS = 'notifications/progress';
 
-export const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-export const fieldsOf = (value: unknown): Fields => (isFields(value) ? value : {});
+export const fieldsOf = (value: unknown): Fields => (isRecord(value) ? value : {});
 
 export const itemsOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 export const idOf = (value: unknown): string => JSON.stringify(value ?? null);
 
 function messageOf(text: string, value: unknown): Message {
-  if (!isFields(value)) throw new SyntaxError('a message must be an object');
+  if (!isRecord(value)) throw new SyntaxError('a message must be an object');
   const id = value['id'] === undefined ? undefined : idOf(value['id']);
   return { text, fields: value, method: value['method'], params: fieldsOf(value['params']), id };
 }

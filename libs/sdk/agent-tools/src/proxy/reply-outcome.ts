@@ -1,5 +1,6 @@
+import { isRecord } from '@concordat/protocol';
 import { isRejectionCode, showsUnknownOutcome } from '../tool-errors';
-import { errorOf, type Fields, fieldsOf, isFields, itemsOf, type Reply, resultOf } from './json-rpc';
+import { errorOf, type Fields, fieldsOf, itemsOf, type Reply, resultOf } from './json-rpc';
 import { UpstreamError } from './upstream';
 
 /** A failure for which the server has sent a reply. */
@@ -43,7 +44,7 @@ export function checkRefusal(reply: Reply, refusalCodes: readonly number[]): voi
 export function outcomeOfReply(reply: Reply): 'done' | 'failed' {
   if (reply.field === 'result') {
     const result: unknown = JSON.parse(reply.text);
-    if (!isFields(result) || !isFinalResult(result))
+    if (!isRecord(result) || !isFinalResult(result))
       throw new UpstreamError('the MCP server responded without a valid result', true);
     if (result['isError'] !== true) return 'done';
   }

@@ -1,13 +1,9 @@
 import { fileURLToPath } from 'node:url';
+import { unlessThrown } from '@concordat/protocol';
 import { fieldsOf, itemsOf, type Message } from './json-rpc';
 
-function localPaths(root: unknown): string[] {
-  try {
-    return [fileURLToPath(String(fieldsOf(root)['uri']))];
-  } catch {
-    return [];
-  }
-}
+const localPaths = (root: unknown): string[] =>
+  unlessThrown(() => [fileURLToPath(String(fieldsOf(root)['uri']))]) ?? [];
 
 /** Returns the local directories that a host's message offers to the server, in a response or in a later round. */
 export const rootsIn = ({ fields, params }: Message): string[] =>

@@ -1,7 +1,7 @@
-import { eachMember, endOfValue, isExactJson, isShallowJson, skipSpace } from '@concordat/protocol';
+import { eachMember, endOfValue, isExactJson, isRecord, isShallowJson, skipSpace } from '@concordat/protocol';
 import { sha256 } from '@concordat/tooling';
 import { parseRules, type Rule, ruleFor, type TicketTerms } from '../hook/rules';
-import { type Fields, isFields, type Message, textAt } from './json-rpc';
+import { type Fields, type Message, textAt } from './json-rpc';
 
 /** A call that needs a ticket. The approvers see `input`, and the server receives it. */
 export interface ProtectedCall {
@@ -56,7 +56,7 @@ export class Screen {
     if (method === undefined || (typeof method === 'string' && folded(method) !== TOOL_CALL)) return PASS;
     const tool = params['name'];
     const input = params['arguments'] ?? {};
-    if (method !== TOOL_CALL || typeof tool !== 'string' || !isFields(input))
+    if (method !== TOOL_CALL || typeof tool !== 'string' || !isRecord(input))
       return {
         action: 'invalid',
         reason: `a call needs the method ${TOOL_CALL}, a name, and an object as its arguments`,

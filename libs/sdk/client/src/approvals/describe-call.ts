@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { isRecord } from '@concordat/protocol';
 import type { ActionCall } from '../actions/action-call';
 import { defaultKey } from '../actions/equal-tickets';
 import { AFTER_0_3_0 } from '../actions/loop-client';
@@ -6,8 +7,6 @@ import { invalid } from '../state/state-error';
 import { argumentsText } from '../tickets/action-digest';
 import { checkIntended, checkNotRunByAccident } from './accidental-arguments';
 import type { PerCall, RequireApprovalOptions } from './approval-options';
-
-const isRecord = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
  * Returns the description of a call, and a function that returns new copies of the call's arguments. The caller can

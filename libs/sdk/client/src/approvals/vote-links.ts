@@ -47,7 +47,7 @@ interface LinkOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
 const LOOKUP_MS = 3_000;
 const PASSKEY_PROTOCOL = 4;
 
-async function lookUpKeys(
+async function awaitedKeys(
   tickets: SwarmTickets,
   clients: NonNullable<LinkSource['clients']>,
   ticket: Ticket,
@@ -102,7 +102,7 @@ export async function voteLinks(
     const protocol = tickets.loopParts.protocol();
     if (protocol > 0 && protocol < PASSKEY_PROTOCOL) return liveOnly;
     const cacheKey = JSON.stringify([ticket.kind, ticket.policy, ticket.policy_version, ticket.waiting_for]);
-    const lookup = cache?.get(cacheKey) ?? lookUpKeys(tickets, clients, ticket, { signal, timeoutMs });
+    const lookup = cache?.get(cacheKey) ?? awaitedKeys(tickets, clients, ticket, { signal, timeoutMs });
     cache?.set(cacheKey, lookup);
     return linksFor(await lookup, ticket, liveLink);
   } catch (thrown) {

@@ -1,4 +1,4 @@
-import { type JsonText, utf8Length } from '@concordat/protocol';
+import { errorMessage, type JsonText, utf8Length } from '@concordat/protocol';
 import { APP_BOUNDS, roundedNumberProblem } from '@concordat/shared-state';
 import { invalid } from '../state/state-error';
 
@@ -32,7 +32,7 @@ export function strictJson(value: unknown, errorOf: (problem: string) => Error):
   try {
     text = JSON.stringify(value, rejectLost);
   } catch (thrown) {
-    throw errorOf(thrown instanceof Error ? thrown.message : String(thrown));
+    throw errorOf(errorMessage(thrown));
   }
   if (typeof text !== 'string') throw errorOf('undefined');
   return text;

@@ -1,3 +1,4 @@
+import { unlessThrown } from '@concordat/protocol';
 import { appPrefix, type Change } from '@concordat/shared-state';
 import { checkProtocol } from '../state/protocol-check';
 import { checkedRequest } from '../state/state-error';
@@ -15,11 +16,7 @@ function appChangeOf(app: string, change: Change): AppChange | undefined {
   const { revision } = change;
   const key = change.key.slice(appPrefix(app).length);
   if (change.kind !== 'put') return { revision, kind: 'delete', key, value: undefined };
-  try {
-    return { revision, kind: 'put', key, value: JSON.parse(change.value) };
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => ({ revision, kind: 'put', key, value: JSON.parse(change.value) as unknown }));
 }
 
 /** Creates the handle of one application. Its properties do not lead to the client's key, so it is safe to log. */

@@ -1,4 +1,13 @@
-import { asciiBytes, type Digest, type Epoch, Epochs, epochTableFromJson, type Hash, toHex } from '@concordat/protocol';
+import {
+  asciiBytes,
+  type Digest,
+  type Epoch,
+  Epochs,
+  epochTableFromJson,
+  type Hash,
+  toHex,
+  unlessThrown,
+} from '@concordat/protocol';
 import { type EpochChainJson, epochChangeFromJson } from './epoch-chain-format';
 import type { EpochPin } from './epoch-pin';
 
@@ -68,13 +77,5 @@ export class EpochCache {
 
   private digestOf(parts: readonly (string | number | undefined)[]): string {
     return toHex(this.hash(asciiBytes(`concordat/1 epoch cache\n${parts.join(' ')}`)));
-  }
-}
-
-function unlessThrown<T>(attempt: () => T): T | undefined {
-  try {
-    return attempt();
-  } catch {
-    return undefined;
   }
 }

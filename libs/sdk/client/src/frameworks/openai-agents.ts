@@ -1,3 +1,4 @@
+import { tryParseJson } from '@concordat/protocol';
 import * as sdk from '@openai/agents-core/utils/internal';
 import { StateError } from '../index';
 import { findGenerated } from './generated-values';
@@ -62,15 +63,7 @@ const DEFAULT_ERROR = 'An error occurred while running the tool. Please try agai
 function parseInput(tool: FunctionTool, text: string): unknown {
   const parsed = sdk.prepareFunctionToolInput?.(tool, text)?.result;
   if (parsed !== undefined) return parsed.success ? parsed.value : undefined;
-  return parseJson(text);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(text);
 }
 
 /** Returns the call as its text describes it, and its record in the run. Returns undefined if the input is invalid. */
@@ -82,7 +75,7 @@ async function parseCall(
 ): Promise<{ readonly call: ToolCall; readonly inRun: RunCall } | undefined> {
   const input = parseInput(tool, text);
   if (input === undefined) return undefined;
-  const sent = parseJson(text);
+  const sent = tryParseJson(text);
   const generated = await findGenerated(sent, input, () => parseInput(tool, text));
   return { call: { id, input, generated }, inRun: new RunCall(context, id, tool.name, sent) };
 }

@@ -1,10 +1,9 @@
 import type { AnswerOf, RequestOf } from '@concordat/api';
 import { ANSWER_MS } from '@concordat/api/routes';
-import { type JsonText, writeJson } from '@concordat/protocol';
+import { isRecord, type JsonText, writeJson } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
 import { retryOverloads } from './back-off';
-import { isJsonObject } from './links/answer-body';
 import { UnknownOutcomeError, UnreachableError } from './errors';
 import type { SwarmLink } from './links/link';
 import { SendWindow } from './send-window';
@@ -42,7 +41,7 @@ const malformed = (): Error => new UnknownOutcomeError([new UnreachableError("a 
  */
 function withEnvelopes(results: Results): Results {
   const raw: unknown = results;
-  if (!Array.isArray(raw) || !raw.every(isJsonObject)) throw malformed();
+  if (!Array.isArray(raw) || !raw.every(isRecord)) throw malformed();
   let whole: DecisionCertificate | undefined;
   return results.map((result) => {
     if (!('certificate' in result)) return result;

@@ -1,3 +1,4 @@
+import { isRecord } from '@concordat/protocol';
 import { parseResponse } from '../../json/value-texts';
 import { UnreachableError } from '../errors';
 
@@ -14,10 +15,6 @@ export class AnswerTooLargeError extends Error {
     super(`the response exceeds the limit of ${ANSWER_BYTES_MAX} bytes`);
   }
 }
-
-/** Returns whether a parsed JSON value is an object, not an array or a primitive. */
-export const isJsonObject = (value: unknown): boolean =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Reads a response's body as text. Cancels the download and rejects as soon as it exceeds ANSWER_BYTES_MAX. */
 export async function readBody(response: TextResponse): Promise<string> {
@@ -41,7 +38,7 @@ export function parseAnswer(text: string): object {
   let cause: unknown;
   try {
     const answer = parseResponse(text);
-    if (isJsonObject(answer)) return answer as object;
+    if (isRecord(answer)) return answer;
   } catch (thrown) {
     cause = thrown;
   }

@@ -1,4 +1,4 @@
-import { canonicalJson } from '@concordat/protocol';
+import { canonicalJson, isRecord } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import { LARGE_ARGUMENTS } from '../../clients/focus/invoices';
 import { isOpen } from '../tickets';
@@ -14,20 +14,16 @@ const LISTED = 3;
 const LARGE_PAGE = 2;
 
 type Search = Step<'equal_tickets'>['request'];
-type Fields = Readonly<Record<string, unknown>>;
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Returns true if `wider` has at most additional fields. No workload ignores a value inside a list. */
 function extendsValue(wider: unknown, value: unknown): boolean {
-  if (!isFields(wider) || !isFields(value) || Object.keys(value).length === 0)
+  if (!isRecord(wider) || !isRecord(value) || Object.keys(value).length === 0)
     return canonicalJson(wider) === canonicalJson(value);
   return Object.entries(value).every(([name, each]) => name in wider && extendsValue(wider[name], each));
 }
 
 function without(value: unknown, pointers: readonly string[], path = ''): unknown {
-  if (!isFields(value)) return value;
+  if (!isRecord(value)) return value;
   const kept = Object.entries(value).filter(([name]) => !pointers.includes(`${path}/${name}`));
   return Object.fromEntries(kept.map(([name, each]) => [name, without(each, pointers, `${path}/${name}`)]));
 }

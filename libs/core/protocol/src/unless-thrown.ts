@@ -1,0 +1,11 @@
+/** Returns the result of `attempt`, or undefined if it throws. Use it only where the cause does not matter. */
+export function unlessThrown<T>(attempt: () => T): T | undefined {
+  try {
+    return attempt();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined if the text is not JSON. */
+export const tryParseJson = (text: string): unknown => unlessThrown((): unknown => JSON.parse(text));
