@@ -38,6 +38,7 @@ import { FAILURES } from './failures.mjs';
 import { FAST_PATH } from './fast-path.mjs';
 import { FOUNDING_OPERATORS } from './founding-operators.mjs';
 import { HOST } from './host.mjs';
+import { INVARIANTS } from './invariants.mjs';
 import { HOSTILE_OPERATORS } from './hostile-operators.mjs';
 import { LASTING_ACTIONS } from './lasting-actions.mjs';
 import { LINEAR } from './linear.mjs';
@@ -114,6 +115,7 @@ export const MUTANTS = [
   ...LINEAR,
   ...DURABILITY,
   ...HOST,
+  ...INVARIANTS,
   ...EXECUTION,
   ...MODULES,
   ...VALIDITY,

@@ -43,7 +43,10 @@ export interface HostConfig {
   readonly supplyBytesMax: number;
   /** The maximum number of undecided envelopes whose arrival time is stored. Each entry takes about 150 bytes. */
   readonly arrivalsMax: number;
-  /** The maximum number of slots per kind of vote in the vote registry. */
+  /**
+   * The maximum number of slots per kind of vote in the vote registry. It must exceed the largest window. Otherwise a
+   * leader that proposes in descending order makes the registry drop a high sequence, and refuse the next vote.
+   */
   readonly registrySlotsMax: number;
 }
 
@@ -62,5 +65,5 @@ export const DEFAULT_HOST_CONFIG: HostConfig = {
   supplyPerMemberBytesMax: 512 * 1024,
   supplyBytesMax: 1024 * 1024,
   arrivalsMax: 65_536,
-  registrySlotsMax: 65_536,
+  registrySlotsMax: 262_144,
 };

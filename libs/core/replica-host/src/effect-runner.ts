@@ -14,6 +14,7 @@ import type { Arrivals } from './arrivals';
 import type { GroupCommit } from './group-commit';
 import type { HaltReason } from './halt';
 import type { Answer } from './inbox';
+import { LogInvariants } from './log-invariants';
 import type { EpochRuntime, HostObserver, NetworkPort, SlotVoteKind, StoredDecision } from './ports';
 import type { Supplier } from './supplier';
 import type { Timers } from './timers';
@@ -57,13 +58,16 @@ export class EffectRunner {
    */
   private readonly underWay = new Set<Signed>();
   private readonly voteRegistry: VoteRegistry;
+  private readonly logInvariants: LogInvariants;
 
   /** Throws an InvariantError if the recovered votes contradict each other. */
   constructor(
     private readonly options: EffectRunnerOptions,
     private readonly runtime: Pick<EpochRuntime, 'committee' | 'replica' | 'signMessage'>,
-    { votes, newViews, stable }: Recovered,
+    recovered: Recovered,
   ) {
+    const { votes, newViews, stable } = recovered;
+    this.logInvariants = new LogInvariants(recovered);
     this.voteRegistry = new VoteRegistry(options.registrySlotsMax);
     for (const vote of votes) this.voteRegistry.recall(vote);
     for (const { view } of newViews) this.voteRegistry.promise(view);
@@ -77,6 +81,7 @@ export class EffectRunner {
     const { timers, observer, commits, supplier } = this.options;
     let unanswered = answer;
     for (const effect of effects) {
+      this.logInvariants.check(effect);
       switch (effect.kind) {
         case 'persist':
           this.persist(effect.record);

@@ -198,7 +198,12 @@ export class GroupCommit {
     if (rotates) {
       // The new file starts with a state, and all decisions up to that state must already be flushed. They are, because
       // the replica has been paused since the flush of the decisions began.
+      invariant(!this.hasUnflushed, 'all decisions must be flushed before a new log file starts');
       const base = this.options.base();
+      invariant(
+        base.some((entry) => entry.kind === 'state' && entry.sequence >= sequence),
+        'a new log file must start with a state that replaces the deleted files',
+      );
       onStorage(() => log.rotate(base));
       this.covering(startedMs)();
     }

@@ -19,6 +19,7 @@ import {
   timeoutEffect,
   messageOf,
   persistBatch,
+  persistState,
   prepareFrom,
   propose,
   proposeBlock,
@@ -237,6 +238,7 @@ describe("a replica's disk and network I/O layer", () => {
       { kind: 'persist', record: { kind: 'proposal', message } },
       { kind: 'persist', record: { kind: 'lock', epoch: epoch(0), locked } },
       voteForBlock(7, 9, message.digest, 0),
+      { kind: 'persist', record: { kind: 'reservation', epoch: epoch(0), through: view(8) } },
       proposeBlock(8, 10),
       timeoutEffect(8),
     );
@@ -247,6 +249,7 @@ describe("a replica's disk and network I/O layer", () => {
       'append proposal',
       'append lock',
       'append vote 9',
+      'append reservation',
       'append proposal 10',
       'append timeout 8',
     ]);
@@ -344,7 +347,7 @@ describe("a replica's disk and network I/O layer", () => {
     it('flushes decisions before it syncs and sends a CHECKPOINT', async () => {
       const bench = new Bench({ groupCommit: 'sync' }).started();
       bench.decisions.flushes.held = true;
-      bench.replica.on('prepare 5 of 0', decide(64), checkpointAt(64));
+      bench.replica.on('prepare 5 of 0', decide(64), persistState(64), checkpointAt(64));
       bench.host.receive(prepareFrom(0, 5));
       await bench.settle();
       expect(bench.take().slice(-1)).toEqual(['flush begins']);

@@ -1,4 +1,6 @@
+import { NOTHING_RECOVERED } from '@concordat/consensus';
 import { sequence, ZERO_DIGEST, type CheckpointCertificate } from '@concordat/protocol';
+import { GroupCommit } from './group-commit';
 import { Bench } from './testing/bench';
 import {
   askForView,
@@ -7,6 +9,7 @@ import {
   digestOf,
   persistState,
   prepareFrom,
+  proposeBlock,
   signAs,
   statusOf,
   voteFor,
@@ -21,6 +24,7 @@ const stable = [
   { kind: 'persist', record: { kind: 'stable', certificate } },
   { kind: 'stable', sequence: sequence(64) },
 ] as const;
+const WITH_STATE = { recovered: { ...NOTHING_RECOVERED, state: { sequence: sequence(64), bytes: new Uint8Array(2) } } };
 
 describe("a member's CHECKPOINT message", () => {
   it('is sent only after first the committed batches, and then the state snapshot, are synced to disk', async () => {
@@ -74,7 +78,7 @@ describe("a member's CHECKPOINT message", () => {
   });
 
   it("does not delay the member's earlier votes while it waits for a disk flush", async () => {
-    const bench = new Bench().started();
+    const bench = new Bench({}, WITH_STATE).started();
     bench.log.syncs.held = true;
     bench.decisions.flushes.held = true;
     bench.replica.on('prepare 5 of 0', voteFor('commit', 5));
@@ -139,7 +143,7 @@ describe('the sequence number of the oldest committed batch still in storage', (
 
 describe('write-ahead log cleanup at a stable checkpoint', () => {
   it('deletes old log files once the checkpoint and the decisions are durable', async () => {
-    const bench = new Bench().started();
+    const bench = new Bench({}, WITH_STATE).started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', decide(64), ...stable);
@@ -155,7 +159,7 @@ describe('write-ahead log cleanup at a stable checkpoint', () => {
   });
 
   it('flushes committed batches and rotates a full log file before it deletes older files', async () => {
-    const bench = new Bench().started();
+    const bench = new Bench({}, WITH_STATE).started();
     bench.log.isSegmentFull = true;
     bench.decisions.flushes.held = true;
     bench.replica.baseVotes = [signAs((askForView(2) as { draft: Parameters<typeof signAs>[0] }).draft)];
@@ -169,7 +173,7 @@ describe('write-ahead log cleanup at a stable checkpoint', () => {
   });
 
   it('pauses event processing during log rotation', async () => {
-    const bench = new Bench().started();
+    const bench = new Bench({}, WITH_STATE).started();
     bench.log.isSegmentFull = true;
     bench.decisions.flushes.held = true;
     bench.replica.on('prepare 5 of 0', decide(64), ...stable);
@@ -192,7 +196,7 @@ describe('write-ahead log cleanup at a stable checkpoint', () => {
   });
 
   it('copies votes that are not yet synced into the new log file', async () => {
-    const bench = new Bench().started();
+    const bench = new Bench({}, WITH_STATE).started();
     bench.log.syncs.held = true;
     bench.log.isSegmentFull = true;
     bench.replica.on('prepare 5 of 0', ...stable);
@@ -219,7 +223,7 @@ describe('write-ahead log cleanup at a stable checkpoint', () => {
   });
 
   it('deletes no log file and halts the host if log rotation fails', async () => {
-    const bench = new Bench().started();
+    const bench = new Bench({}, WITH_STATE).started();
     bench.log.isSegmentFull = true;
     bench.log.rotate = () => {
       throw new Error('disk full');
@@ -246,5 +250,40 @@ describe('a store of committed batches that falls behind with its writes', () =>
     bench.decisions.flushes.let();
     await bench.settle();
     expect(bench.take()).toEqual(['flush ends', 'step prepare 6 of 0', 'step drained']);
+  });
+});
+
+describe('a host whose replica has a bug', () => {
+  it.each([
+    ['a state must be logged before its CHECKPOINT', [persistState(64), checkpointAt(128)]],
+    ['a view must be reserved before its PROPOSAL', [proposeBlock(1, 1)]],
+    ['a state must be logged before older decisions are deleted', stable],
+    ['a checkpoint must be logged before older votes are deleted', [persistState(64), stable[1]]],
+    ['a new log file must start with a state that replaces the deleted files', [persistState(64), ...stable]],
+  ])('halts, because %s', async (rule, effects) => {
+    const bench = new Bench().started();
+    bench.log.isSegmentFull = true;
+    bench.replica.base = () => ({ records: [], votes: [] });
+    bench.replica.on('prepare 5 of 0', ...effects);
+    bench.host.receive(prepareFrom(0, 5));
+    await bench.settle();
+    expect(bench.halts).toMatchObject([{ code: 'invariant', message: `invariant broken: ${rule}` }]);
+    expect(bench.take().filter((line) => /^(broadcast|drop|rotate)/.test(line))).toEqual([]);
+  });
+
+  it('halts, because all decisions must be flushed before a new log file starts', async () => {
+    const neverPaused = jest.spyOn(GroupCommit.prototype, 'isPaused', 'get').mockReturnValue(false);
+    const bench = new Bench({}, WITH_STATE).started();
+    bench.log.isSegmentFull = true;
+    bench.decisions.flushes.held = true;
+    bench.replica.on('prepare 5 of 0', decide(65), ...stable);
+    bench.replica.on('prepare 6 of 0', decide(66));
+    for (const n of [5, 6]) {
+      bench.host.receive(prepareFrom(0, n));
+      await bench.settle();
+    }
+    bench.decisions.flushes.let();
+    neverPaused.mockRestore();
+    expect(bench.halts).toMatchObject([{ code: 'invariant', message: expect.stringContaining('must be flushed') }]);
   });
 });

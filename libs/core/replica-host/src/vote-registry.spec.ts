@@ -1,5 +1,6 @@
 import type { Effect } from '@concordat/consensus';
 import { InvariantError, sequence, view, type Signed, nodeId } from '@concordat/protocol';
+import { DEFAULT_HOST_CONFIG } from './config';
 import {
   askForView,
   batchOf,
@@ -248,6 +249,14 @@ describe('double-signing protection', () => {
     expect(() => seal(book, voteFor('commit', 6, { content: B }))).toThrow(InvariantError);
     expect(() => seal(book, voteFor('commit', 7))).not.toThrow();
     expect(() => seal(book, voteFor('commit', 8))).not.toThrow();
+  });
+
+  it('accepts votes for the largest window in descending order', () => {
+    const registry = new VoteRegistry(DEFAULT_HOST_CONFIG.registrySlotsMax);
+    const vote = sealed(voteFor('prepare', 1));
+    expect(() => {
+      for (let n = 2 ** 17; n > 0; n--) registry.record({ ...vote, sequence: sequence(n) });
+    }).not.toThrow();
   });
 
   it('restores out-of-order votes from the log, and rejects a log with conflicting votes', () => {

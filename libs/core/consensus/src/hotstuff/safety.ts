@@ -1,4 +1,4 @@
-import { ROOT_VIEW, type Block, type BlockReference, type Digest, type View } from '@concordat/protocol';
+import { invariant, ROOT_VIEW, type Block, type BlockReference, type Digest, type View } from '@concordat/protocol';
 import type { BlockTree } from './block-tree';
 
 /** The state on which safety depends. Each change is durable before a vote that relies on it is sent (Spec §4.7). */
@@ -74,6 +74,18 @@ export class Safety {
     const { locked } = this.state;
     const free = parent.view > locked.view || this.tree.extends(parent.digest, locked.digest);
     return free ? undefined : 'against-the-lock';
+  }
+
+  /**
+   * Throws an InvariantError unless the logged lock has reached the block's grandparent. A vote for the block may
+   * decide that grandparent, so this member must defend it even after a restart.
+   */
+  assertLocked({ parent }: Block, loggedLock: View): void {
+    const grandparent = this.tree.get(parent.digest)?.parent;
+    invariant(
+      grandparent === undefined || grandparent.view <= loggedLock,
+      "the lock on a block's grandparent must be logged before a vote for the block",
+    );
   }
 
   /** Returns true if this member may no longer vote in the view. */

@@ -63,6 +63,7 @@ export class Voter {
     if (!this.isOwnProposal(digest)) context.emit({ kind: 'persist', record: { kind: 'proposal', message: proposal } });
     this.persistLock();
     safety.voted(view);
+    safety.assertLocked(block, this.durableLock);
     this.known.add(view);
     this.raiseHighestBatch(proposal);
     context.vote({ kind: 'vote', view, sequence, digest }, context.committee.leaderOf((view + 1) as View));

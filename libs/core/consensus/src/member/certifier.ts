@@ -56,6 +56,7 @@ export class Certifier {
   certify(votes: readonly CertifiableVote[]): Certified {
     const { committee, add } = this;
     if (!committee.isQuorum(votes.map(({ sender }) => sender))) return TOO_FEW;
+    invariant(votes.every(followsPrevious), 'a certificate must consist of equal votes from distinct members');
     if (add === undefined || committee.table.certificateForm === 'signature-list')
       return { signatures: votes.map(({ sender, signature }) => ({ sender, signature })), spoiled: [] };
     return this.aggregate(votes, add);
@@ -79,6 +80,13 @@ export class Certifier {
       spoiled.push(...sum);
     }
   }
+}
+
+function followsPrevious(vote: CertifiableVote, index: number, votes: readonly CertifiableVote[]): boolean {
+  const previous = index === 0 ? undefined : votes[index - 1];
+  if (previous === undefined) return true;
+  const { sender, view, sequence, digest } = previous;
+  return sender < vote.sender && view === vote.view && sequence === vote.sequence && digest === vote.digest;
 }
 
 const isSum = (sum: AggregateSignature | readonly MemberIndex[]): sum is AggregateSignature => 'signers' in sum;

@@ -1,4 +1,4 @@
-import { OUTCOMES, type Digest, type Sequence, dropOldest } from '@concordat/protocol';
+import { invariant, NULL_DIGEST, OUTCOMES, type Digest, type Sequence, dropOldest } from '@concordat/protocol';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import type { Decisions } from './engine';
@@ -51,6 +51,11 @@ export class Executor {
     if (decided?.batch === undefined) return false;
     const { certificate } = decided;
     const batch = decided.batch === 'null' ? undefined : decided.batch;
+    invariant(
+      certificate.sequence === sequence && certificate.digest === (batch?.digest ?? NULL_DIGEST),
+      'an executed batch must be the one that its certificate names',
+    );
+    invariant(context.boundary === 0 || sequence <= context.boundary, 'execution must stop at the end of the epoch');
     const execution = context.ledger.execute(sequence, batch);
     const { outcomes } = execution;
     context.emit({ kind: 'commit', block: { sequence, batch, certificate, ...execution } });

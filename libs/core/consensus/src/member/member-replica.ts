@@ -1,14 +1,15 @@
 import type { Evidence } from '@concordat/evidence';
-import type {
-  CheckpointCertificate,
-  Digest,
-  Envelope,
-  Millis,
-  Rejection,
-  Sequence,
-  Signed,
-  Statement,
-  Verified,
+import {
+  invariant,
+  type CheckpointCertificate,
+  type Digest,
+  type Envelope,
+  type Millis,
+  type Rejection,
+  type Sequence,
+  type Signed,
+  type Statement,
+  type Verified,
 } from '@concordat/protocol';
 import { ExecutionFailure } from '../execution-failure';
 import {
@@ -63,6 +64,7 @@ export class MemberReplica implements Replica {
     const { context, engine, reconfiguration, catchUp, admission, relay } = this.components;
     if (this.halted) return this.replayHalt.splice(0);
     if (reconfiguration.isOver) return [];
+    const { view, promisedView, stable } = context;
     context.at = event.at;
     context.clock = event.clock;
     context.pool.setTime(event.at);
@@ -100,6 +102,8 @@ export class MemberReplica implements Replica {
     } catch (error) {
       return this.haltExecution(error);
     }
+    invariant(context.view >= view && context.promisedView >= promisedView, 'a member must not return to an old view');
+    invariant(context.stable >= stable, 'the stable checkpoint must not move back');
     const effects = context.drain();
     this.halted = effects.some((effect) => effect.kind === 'halt');
     return effects;

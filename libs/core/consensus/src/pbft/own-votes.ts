@@ -12,6 +12,8 @@ import {
 } from '@concordat/protocol';
 import type { Context } from '../member/context';
 import { KnownVotes } from '../member/stale-log-check';
+import type { Slots } from './slots';
+import { assertCommitsReported, assertSlotVote } from './vote-invariants';
 
 type SlotKind = 'prePrepare' | 'prepare' | 'commit';
 
@@ -59,7 +61,10 @@ export class OwnVotes {
   viewChange: Signed<ViewChange> | undefined;
   newView: Signed<NewView> | undefined;
 
-  constructor(private readonly context: Context) {}
+  constructor(
+    private readonly context: Context,
+    private readonly messageLog: Slots,
+  ) {}
 
   /**
    * Starts tracking votes, once the vote log is restored. Votes up to the stable checkpoint were dropped, so this
@@ -98,6 +103,7 @@ export class OwnVotes {
           context.active && draft.view === context.view,
           `${draft.kind} must be for the current view, and must not be sent during a view change`,
         );
+        assertSlotVote(context, this.messageLog.get(draft.sequence), draft);
         this.promise(draft.kind, draft.view, draft.sequence, draft.digest);
         break;
       case 'viewChange':
@@ -106,6 +112,7 @@ export class OwnVotes {
           draft.view === context.promisedView,
           `${draft.kind} must be for the view that this member last requested`,
         );
+        if (draft.kind === 'viewChange') assertCommitsReported(this.slots.commit, draft);
         break;
     }
     // Record the NEW-VIEW's entries as votes now rather than after signing. If this member sends a VIEW-CHANGE before

@@ -55,9 +55,9 @@ export class PbftEngine implements Engine {
     private readonly context: Context,
     checkpoints: Checkpoints,
   ) {
-    this.ownVotes = new OwnVotes(context);
-    this.fastPath = new FastPath(context);
     this.slots = new Slots(context);
+    this.ownVotes = new OwnVotes(context, this.slots);
+    this.fastPath = new FastPath(context);
     this.proposer = new Proposer(context, this.slots, this.ownVotes);
     this.agreement = new Agreement(context, this.slots, this.proposer, this.ownVotes, this.fastPath);
     this.progress = new Progress(context);

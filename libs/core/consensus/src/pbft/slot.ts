@@ -130,6 +130,11 @@ export class Slot {
     this.batches.set(batch.digest, batch);
   }
 
+  /** Returns true if the batch is in the vote log, or queued for it. */
+  isLogged(digest: Digest): boolean {
+    return this.durable.has(digest);
+  }
+
   /** Returns true only on the first call for a digest. The caller must then persist the batch. */
   needsDurableBatch(digest: Digest): boolean {
     if (digest === NULL_DIGEST || this.durable.has(digest)) return false;

@@ -2,6 +2,7 @@ import {
   LayoutError,
   ZERO_DIGEST,
   epochTableHash,
+  invariant,
   type CheckpointCertificate,
   type Committee,
   type Envelope,
@@ -37,6 +38,7 @@ export class Installer {
   install(certificate: CheckpointCertificate, state: RecoveredState): boolean {
     const { context } = this;
     const { sequence } = certificate;
+    invariant(sequence > context.ledger.executed, 'a transferred state must be newer than the executed state');
     const owner = context.epochs.at(sequence);
     const inThisEpoch = owner.epoch === context.committee.epoch;
     const ledger = this.read(certificate, state, inThisEpoch);
