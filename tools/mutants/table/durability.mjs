@@ -1,4 +1,5 @@
 import { liar, patch, schedule, seeds, test, WITHOUT_VOTE_REGISTRY } from './build.mjs';
+import { unasserted } from './invariants.mjs';
 
 /** @import { Mutant } from '../types' */
 
@@ -15,6 +16,7 @@ export const DURABILITY = [
     section: '6',
     rule: 'A batch is durable before any message that refers to it is sent.',
     patches: [
+      unasserted('logged-batch'),
       patch(
         'pbft/slot',
         'if (digest === NULL_DIGEST || this.durable.has(digest)) return false;',
@@ -36,7 +38,7 @@ export const DURABILITY = [
     name: 'state-in-memory-only',
     section: '3',
     rule: 'A state is durable before its CHECKPOINT is sent.',
-    patches: [patch('member/checkpoints', STATE, '')],
+    patches: [unasserted('signed-state', 'logged-state'), patch('member/checkpoints', STATE, '')],
     killers: [seeds(10, ['durable-content'])],
   },
   {
@@ -98,7 +100,10 @@ export const DURABILITY = [
     name: 'first-certificate-found',
     section: '6',
     rule: 'Recovery uses the prepared certificate with the highest view for each sequence.',
-    patches: [patch('records/durable-recovery', 'known.view < view', 'known.view > view')],
+    patches: [
+      unasserted('reported-commits'),
+      patch('records/durable-recovery', 'known.view < view', 'known.view > view'),
+    ],
     killers: [
       seeds(60, ['view-change'], liar(0, 'new-view-liar')),
       test(
@@ -391,6 +396,7 @@ export const DURABILITY = [
     section: '6',
     rule: 'A restarted member remembers its prepared certificates.',
     patches: [
+      unasserted('reported-commits'),
       patch(
         'pbft/pbft-engine',
         'recovered.prepared.filter((certificate) => certificate.sequence > context.stable)',

@@ -1,4 +1,5 @@
 import { epochSeeds, patch, test } from './build.mjs';
+import { unasserted } from './invariants.mjs';
 
 /** @import { Mutant } from '../types' */
 
@@ -31,6 +32,7 @@ export const EPOCHS = [
     section: '7',
     rule: 'A member does not vote above the boundary of the current epoch.',
     patches: [
+      unasserted('epoch-end'),
       patch('member/context', 'return this.boundary > 0 && this.boundary < top ? this.boundary : top;', 'return top;'),
     ],
     // With this bug, the simulated swarm may never finish its work, so limit the wait.

@@ -1,4 +1,5 @@
 import { patch, seeds, test } from './build.mjs';
+import { unasserted } from './invariants.mjs';
 
 /** @import { Mutant } from '../types' */
 
@@ -420,7 +421,10 @@ export const LINEAR = [
     name: 'linear-proposes-unreserved',
     section: '4.7',
     rule: 'A member durably reserves a view before it proposes in that view.',
-    patches: [patch('hotstuff/proposer', 'if (view <= this.reserved) return;', 'if (view > ROOT_VIEW) return;')],
+    patches: [
+      unasserted('reservation'),
+      patch('hotstuff/proposer', 'if (view <= this.reserved) return;', 'if (view > ROOT_VIEW) return;'),
+    ],
     killers: [
       engine(
         'records on disk in advance the views in which it may propose, so that a crash cannot make it propose twice',
@@ -432,7 +436,10 @@ export const LINEAR = [
     name: 'linear-reservation-forgotten',
     section: '4.7',
     rule: 'A restarted member does not propose in a view that it had reserved before the restart.',
-    patches: [patch('hotstuff/proposer', 'if (view <= this.barred) {', 'if (view === ROOT_VIEW) {')],
+    patches: [
+      unasserted('reservation'),
+      patch('hotstuff/proposer', 'if (view <= this.barred) {', 'if (view === ROOT_VIEW) {'),
+    ],
     killers: [
       engine('times out at once, without proposing, in a view in which it may have proposed before the restart'),
       seeds(2000, ['one-vote'], { engine: 'hotstuff', profile: 'harsh' }),

@@ -1,4 +1,5 @@
 import { attack, liar, liveness, patch, schedule, seeds, test } from './build.mjs';
+import { unasserted } from './invariants.mjs';
 
 /** @import { Mutant } from '../types' */
 
@@ -118,6 +119,7 @@ export const VIEWS = [
     section: '3',
     rule: "A VIEW-CHANGE contains all of its sender's prepared certificates above the stable checkpoint.",
     patches: [
+      unasserted('reported-commits'),
       patch(
         'pbft/view-changes',
         'prepared: this.slots.preparedAbove(context.stable),',
