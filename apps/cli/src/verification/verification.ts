@@ -56,8 +56,8 @@ export function exitCodeFor(verdict: VerificationResult): ExitCode {
 }
 
 const MISSING: Readonly<Record<MissingPart, readonly [what: string, command: string, option: string]>> = {
-  epochs: ['the epoch chain', 'epochs --out epochs.json', '--epochs epochs.json'],
-  swarm_key: ['the swarm key', 'swarm-key --out swarm-key.json', '--swarm-key swarm-key.json'],
+  epochs: ['the epoch chain', 'audit epochs --out epochs.json', '--epochs epochs.json'],
+  swarm_key: ['the swarm key', 'audit swarm-key --out swarm-key.json', '--swarm-key swarm-key.json'],
 };
 
 /**

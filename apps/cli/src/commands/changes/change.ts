@@ -84,7 +84,7 @@ function describe(
           ...(await detailsOf(swarm, each, { genesis, timeoutMs })),
           ...(await reviewCode(swarm, each.change, { timeoutMs })),
         },
-        target.commandLine('change', 'show', each.id, '--code'),
+        target.commandLine('operator', 'change', 'show', each.id, '--code'),
       ),
     ),
   );

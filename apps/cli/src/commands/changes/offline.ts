@@ -94,7 +94,11 @@ async function printFile(
     ['swarm', genesis.swarm],
     [approval === undefined ? 'withdrawal of' : 'approval of', id],
     ['summary', approval && summaryOf(approval.change, namedOperators(genesis.table))],
-    ...codeFields(approval?.change, {}, commandLine('change', 'show', file, '--code', '--genesis', genesisFile)),
+    ...codeFields(
+      approval?.change,
+      {},
+      commandLine('operator', 'change', 'show', file, '--code', '--genesis', genesisFile),
+    ),
     ...review.fields,
     ['expires', approval && timeText(approval.expires_at)],
     ['revision', request.revision],

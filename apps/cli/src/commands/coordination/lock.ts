@@ -149,7 +149,7 @@ async function acquire(job: Job, swarm: StateClient, session: Session): Promise<
       await swarm.state.holders(name, { timeoutMs });
       return undefined;
     }
-    const message = `the lock ${cellText(name)} was not free within ${(waitMs ?? 0) / 1000} s: see \`${session.target.commandLine('why', '--lock', name)}\`.`;
+    const message = `the lock ${cellText(name)} was not free within ${(waitMs ?? 0) / 1000} s: see \`${session.target.commandLine('proposal', 'why', '--lock', name)}\`.`;
     throw new CliError(EXIT.lockBusy, thrown.code, message, { cause: thrown });
   } finally {
     clearTimeout(timer);

@@ -93,7 +93,7 @@ export function describeReady(ready: Ready): string {
     `  nats --server ${withoutSecrets(natsUrl)} req ${subject} '${JSON.stringify({ ...body, wait: true })}'`,
     `  ${command('decide', JSON.stringify(FIRST_VALUE))}`,
     `HTTP API reference: ${server}/api/docs`,
-    `Add a member: ${command('add-node', '--detach')}`,
+    `Add a member: ${command('member', 'add-node', '--detach')}`,
     `Logs are in ${state.members[0]?.logFile ?? ''}, and in the other members' directories. Ctrl-C (or kill ${process.pid}) stops everything.`,
     `Members of a new swarm limit their disk use by deleting old decisions. Show the limit: ${command('status')}`,
     `Stop it from another terminal: ${command('down')}`,

@@ -113,7 +113,7 @@ function afterwards(
   out: string,
   options: ReplaceOptions,
 ): string {
-  const refresh = commandLine('party', 'refresh', client.name, '--out', out, ...(dir === '.' ? [] : ['--dir', dir]));
+  const refresh = commandLine('client', 'refresh', client.name, '--out', out, ...(dir === '.' ? [] : ['--dir', dir]));
   const token = getsNewToken(sponsor, client) ? `run \`${refresh}\` for a new token and nkey, and ` : '';
   return `Once the change is applied, ${token}${handOver(sponsor, client, out, options)}`;
 }

@@ -99,7 +99,7 @@ async function proposeThroughMember(value: string, options: ProposeOptions, sess
         ['view', accepted.current_view],
         ['leader', accepted.leader_node],
         ['quorum', accepted.quorum_required],
-        ['see', session.target.commandLine('get', accepted.proposal_id)],
+        ['see', session.target.commandLine('proposal', 'get', accepted.proposal_id)],
       ]),
     );
     return EXIT.done;

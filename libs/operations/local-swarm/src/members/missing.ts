@@ -31,7 +31,7 @@ function helpFor(
   folder: string,
 ): string | undefined {
   if (state !== 'out') return undefined;
-  const replace = commandLine('replace-node', '--node-id', nodeId, '--data', folder);
+  const replace = commandLine('member', 'replace-node', '--node-id', nodeId, '--data', folder);
   if (isIsolated) return `give it a new key so that it can vote again: ${replace}`;
   return answers ? undefined : `if its key or its data are lost or damaged, replace it: ${replace}`;
 }
@@ -64,7 +64,7 @@ export function noQuorum(
   const way =
     first === undefined
       ? STALL_ADVICE
-      : `Fix the problems above, and repeat the command. If these members' keys or data are lost, a successor swarm can continue from the decided state (\`${commandLine('sign-succession', '--help')}\`).`;
+      : `Fix the problems above, and repeat the command. If these members' keys or data are lost, a successor swarm can continue from the decided state (\`${commandLine('operator', 'sign-succession', '--help')}\`).`;
   const stall = wait.progress.isStalled ? `, and ${wait.stallText}` : '';
   const logLines = first === undefined ? [] : [swarm.lastLinesOf(first.nodeId)];
   const code = ended.length === missing.length ? 'MEMBER_ENDED' : 'NO_QUORUM';

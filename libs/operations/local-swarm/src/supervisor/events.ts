@@ -22,7 +22,7 @@ export function reportProcessEnd(output: Reporter, event: 'member_ended' | 'guar
 
 /** Reports that the swarm cannot start because members have halted, and that its processes keep running. */
 export function reportHalted(output: Reporter, missing: readonly Missing[], folder: string): void {
-  const save = commandLine('snapshot', 'save', 'last.snapshot', '--swarm', resolve(folder));
+  const save = commandLine('operator', 'snapshot', 'save', 'last.snapshot', '--swarm', resolve(folder));
   const advice = `The swarm cannot decide. Its members run until you stop this command, so that you can save a snapshot: ${save}`;
   output.event(
     { event: 'swarm_halted', missing: missing.map(missingValue) },

@@ -25,7 +25,11 @@ function commandPatterns([, oldName = '', name = '']: RegExpMatchArray): string[
   // A common word such as `key` counts as a command only before a subcommand or an option.
   const rest = /[ -]|provision/.test(oldName) ? END : ` (${[...subcommands, '--'].join('|')})`;
   // The reference links to each subcommand by its last word.
-  return [`concordat (--json |--context \\S+ )?${oldName}${END}`, `\`${oldName}${rest}(?!\`\\]\\(#)`];
+  return [
+    `concordat (--json |--context \\S+ )?${oldName}${END}`,
+    `commandLine\\(\\s*'${oldName.replace(' ', "', '")}'`,
+    `\`${oldName}${rest}(?!\`\\]\\(#)`,
+  ];
 }
 
 function optionPattern([, flag = '', commands = '']: RegExpMatchArray): string {
@@ -55,8 +59,12 @@ describe('old names of commands and options', () => {
     expect([...new Set(found)].filter((each) => !ALLOWED.some((allowed) => allowed.test(each)))).toEqual([]);
   });
 
-  it.each(['concordat key a.json', '`party grant`', '`log tail`', '--protocol pbft', 'operator add a --threshold 2'])(
-    'are detected in "%s"',
-    (text) => expect(oldNamesIn(text)).toHaveLength(1),
-  );
+  it.each([
+    'concordat key a.json',
+    '`party grant`',
+    '`log tail`',
+    "commandLine('party', 'refresh')",
+    '--protocol pbft',
+    'operator add a --threshold 2',
+  ])('are detected in "%s"', (text) => expect(oldNamesIn(text)).toHaveLength(1));
 });

@@ -65,7 +65,7 @@ function refuseTooMany(selector: string, isolated: readonly Member[], chosen: re
   const [first] = isolated;
   if (first === undefined) return;
   if (new Set([...isolated, ...chosen]).size <= f && !chosen.some((member) => isolated.includes(member))) return;
-  const release = commandLine('release', '--node-id', first.nodeId, '--swarm', selector);
+  const release = commandLine('member', 'release', '--node-id', first.nodeId, '--swarm', selector);
   throw usageError(
     `${first.nodeId} is isolated and already counts as faulty, so this attack would exceed the number of faulty members that the swarm tolerates (${f}). Run \`${release}\` first.`,
   );
