@@ -29,7 +29,7 @@ export const DEFAULTS = {
 };
 
 /** The parsed settings of the validator. */
-export type ValidatorSettings = { readonly [K in keyof typeof SCHEMAS]: z.output<(typeof SCHEMAS)[K]> };
+type ValidatorSettings = { readonly [K in keyof typeof SCHEMAS]: z.output<(typeof SCHEMAS)[K]> };
 
 /** Loads the settings and the genesis. Throws a SettingsError that lists every problem. */
 export function configure(env: Environment) {

@@ -19,7 +19,7 @@ import { Proofs } from './watch/proofs';
 import { type ProofFolder } from './watch/proof-folder';
 
 /** The logging methods that the validator needs. A pino logger satisfies this interface. */
-export interface ValidatorLogger {
+interface ValidatorLogger {
   info(fields: Readonly<Record<string, unknown>>, message: string): void;
   warn(fields: Readonly<Record<string, unknown>>, message: string): void;
 }

@@ -24,7 +24,7 @@ export interface Channel {
  */
 export const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
 /** The WebSocket close code for a watcher that reads too slowly. */
-export const TOO_SLOW = 4_008;
+const TOO_SLOW = 4_008;
 /** The WebSocket close code for a server error (RFC 6455). */
 const INTERNAL_ERROR = 1_011;
 /** The delay before retrying to read a decision that is still being written to the store. */

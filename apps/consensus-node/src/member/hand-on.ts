@@ -4,7 +4,7 @@ import { type MemberPort } from './member-port';
 type Member = Pick<MemberPort, 'committee' | 'self' | 'state' | 'swarm'>;
 
 /** Returns whether this member is the leader and has not requested a view change. */
-export function isAwaited(member: Pick<MemberPort, 'self' | 'state'>): boolean {
+function isAwaited(member: Pick<MemberPort, 'self' | 'state'>): boolean {
   const { leader, view, promisedView } = member.state();
   return leader === member.self && promisedView === view;
 }

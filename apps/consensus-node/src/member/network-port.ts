@@ -128,7 +128,7 @@ export class BusNetwork implements NetworkPort {
 }
 
 /** Thrown if the broker's size limit is below this swarm's largest message. */
-export class BrokerLimitError extends Error {
+class BrokerLimitError extends Error {
   override readonly name = 'BrokerLimitError';
 }
 

@@ -3,7 +3,7 @@ import { faultMargin, type FaultMargin } from './fault-margin';
 import { listed, numberWord } from './format';
 
 /** The severity of the swarm's current state. The page always conveys it in words as well as by colour. */
-export type Tone = 'good' | 'care' | 'bad' | 'unknown';
+type Tone = 'good' | 'care' | 'bad' | 'unknown';
 
 /** A summary of the swarm's state for a reader without prior knowledge. */
 export interface Situation {

@@ -1,14 +1,7 @@
 export { ExecutionFailure } from './execution-failure';
 export { Ledger, type Execution } from './ledger';
-export type {
-  Module,
-  ModuleContext,
-  ModulePages,
-  OrderedRequest,
-  RequestOutcome,
-  StateMachine,
-} from './modules/module';
-export { resultsOf, type BatchResults, type EnvelopeResults } from './modules/results';
+export type { Module, ModuleContext, RequestOutcome } from './modules/module';
+export { resultsOf, type EnvelopeResults } from './modules/results';
 export { epochToResume, sharedRootOf, stateTreeOf } from './state-layout';
 export {
   NOTHING_RECOVERED,

@@ -163,7 +163,7 @@ export type BindingKind =
   'prePrepare' | 'prepare' | 'commit' | 'checkpoint' | 'viewChange' | 'newView' | 'proposal' | 'vote' | 'timeout';
 
 /** The kinds of messages that do not restrict what their sender may sign later, and so need not be persisted. */
-export type FreeKind =
+type FreeKind =
   'status' | 'fetch' | 'batch' | 'decided' | 'requests' | 'epochChange' | 'snapshot' | 'chunk' | 'syncInfo' | 'stable';
 
 /**

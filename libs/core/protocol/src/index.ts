@@ -86,8 +86,6 @@ export {
   checkEpochTable,
   ENGINES,
   EpochTableError,
-  GUARD_ROLE_CODES,
-  GUARDS_MAX,
   LEADER_ELECTIONS,
   MEMBERS_MAX,
   needsBlsKeys,
@@ -115,7 +113,6 @@ export {
 export {
   hasAdmittedClients,
   hasFailureReasons,
-  hasFastPath,
   hasKeepAlive,
   hasKeyRecords,
   hasSandboxVersions,
@@ -352,10 +349,8 @@ export {
   isBase64Url,
   OPERATION_KINDS,
   parseOperation,
-  type JoinOperation,
   type Operation,
   type OperationKind,
-  type RotateOperation,
 } from './system/operation';
 export { isRefusal, refuse, type Refusal } from './system/refusal';
 export { FIELD_MESSAGES, TABLE_MESSAGES, violation, type Violation } from './system/violation';

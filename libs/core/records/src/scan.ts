@@ -8,7 +8,7 @@ import {
 } from './group';
 
 /** The location of a valid group in its file. */
-export interface GroupSpan {
+interface GroupSpan {
   readonly offset: number;
   /** The size of the header and the body in bytes. */
   readonly length: number;

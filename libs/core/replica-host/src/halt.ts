@@ -11,7 +11,7 @@ import { errorMessage, InvariantError } from '@concordat/protocol';
  * - `unknown-vote`: a peer showed a vote by this member that is missing from its vote log. The member must not restart
  *   on this data.
  */
-export type HaltCode = 'storage' | 'invariant' | 'defect' | 'replica' | 'execution' | 'unknown-vote';
+type HaltCode = 'storage' | 'invariant' | 'defect' | 'replica' | 'execution' | 'unknown-vote';
 
 /** The cause of a fail-stop, for the exit message. */
 export interface HaltReason {

@@ -12,7 +12,7 @@ export interface TreeBase {
 }
 
 /** The base of a log that was never pruned. */
-export const EMPTY_BASE: TreeBase = { size: 0, roots: [] };
+const EMPTY_BASE: TreeBase = { size: 0, roots: [] };
 
 /**
  * Returns the widths of the complete subtrees that cover the first `size` leaves, from left to right. The widths are

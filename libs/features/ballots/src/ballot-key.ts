@@ -18,7 +18,7 @@ import {
 import { refuse, type BallotRefusal } from './refusal';
 
 /** The purpose label of the ballot key in distributed key generation. */
-export const BALLOT_KEY_PURPOSE = 'ballots';
+const BALLOT_KEY_PURPOSE = 'ballots';
 
 /** The decoded threshold key that encrypts votes. Each member has a share, and any f + 1 members can decrypt. */
 export type TallyKey = SharedKey<RistrettoPoint>;

@@ -11,7 +11,7 @@ import {
 import { refuse, type BallotRefusal } from './refusal';
 
 /** The format version of an encrypted choice. */
-export const CHOICE_VERSION = 1;
+const CHOICE_VERSION = 1;
 /** The minimum number of choices in a ballot. */
 export const CHOICES_MIN = 2;
 /** The maximum number of choices in a ballot. */

@@ -3,7 +3,7 @@ import type { BallotQuestion } from './question';
 import { countedWeights, PARTS_PER_VOTE } from './weights';
 
 /** The choice that counts toward the turnout, but not for or against any option. */
-export const ABSTAIN = 'abstain';
+const ABSTAIN = 'abstain';
 /** The choices of a yes-or-no question, in order. */
 export const MOTION_CHOICES = ['approve', 'reject', ABSTAIN] as const;
 

@@ -11,7 +11,7 @@ export const BALLOT_RULES = [
   'unanimous', // every voter in the electorate must select the choice
   'weighted', // a given percentage of the weight of all voters, including those that did not vote
 ] as const;
-export type BallotRule = (typeof BALLOT_RULES)[number];
+type BallotRule = (typeof BALLOT_RULES)[number];
 
 /** The lowest threshold for the rule `weighted`. It is above half, so that two choices cannot both reach it. */
 export const THRESHOLD_PERCENT_MIN = 51;

@@ -18,7 +18,7 @@ import { isBallotRefusal, refuse, type BallotRefusal } from './refusal';
 import { validateVotes, keyOf, type BallotTerms, type CastVote } from './vote';
 
 /** A vote that is excluded from the tally, with the reason. */
-export interface InvalidVote {
+interface InvalidVote {
   readonly voter: number;
   readonly refusal: BallotRefusal;
 }

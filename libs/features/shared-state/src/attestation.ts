@@ -19,7 +19,7 @@ import type { WatchQuestion } from './history';
 export type Question = { readonly envelope: string } | (WatchQuestion & { readonly through: number }) | TicketQuestion;
 
 /** Identifies a ticket as it was after the change at `revision`. */
-export interface TicketQuestion {
+interface TicketQuestion {
   readonly ticket: number;
   readonly revision: number;
 }

@@ -8,8 +8,7 @@ export { ACCESS_PREFIX, type AccessRecord } from './access-history';
 export { type Changes, type Scan, SCAN_BYTES_MAX, WATCHED, type WatchQuestion } from './history';
 export { LeaseClock, type Elapsed } from './lease-clock';
 export { type Lease } from './leases';
-export { BOUNDS, DEFAULT_LIMITS, foundingLimits, LIMIT_NAMES, type Limits } from './limits';
-export { type Namespace } from './namespaces';
+export { BOUNDS, DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
 export {
   isMemberOperation,
   isRead,
@@ -59,14 +58,13 @@ export {
   revisionAfter,
   successorState,
 } from './successor-state';
-export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
+export { argumentsDigest, canonicalArguments, resultDigest } from './tickets/arguments';
 export { COST_RULE, POLICY_DEFAULTS, REMEMBER_MS, TICKET_BOUNDS } from './tickets/bounds';
 export { amountText, ruleFor } from './tickets/cost-terms';
 export { fullestBudgets } from './tickets/fullest';
 export { splitArguments } from './tickets/split-arguments';
 export {
   type Ask,
-  type EqualTickets,
   type ListTickets,
   type TicketFilter,
   type TicketOperation,
@@ -85,7 +83,6 @@ export {
   HALT_SCOPES,
   type HaltScope,
   isFinal,
-  type KeyTerms,
   type Policy,
   type PolicyTerms,
   RULES,
@@ -159,7 +156,6 @@ export {
   type ClientOutcomes,
   type ClientRole,
   type ClientStatus,
-  type ClientsView,
   type Freed,
   type Holdings,
   POOL,
@@ -177,7 +173,7 @@ export {
   type Invitee,
 } from './clients/types';
 export { callerIdOf, NO_DIGEST, partialTicket } from './tickets/partial';
-export { similarTo, type Tolerance } from './tickets/similar-arguments';
+export { similarTo } from './tickets/similar-arguments';
 export { RECORD_BYTES } from './retention/key-records';
 export { validatePolicy } from './tickets/policies';
 export { canBeGranted, possibleVoters, unmetRules, unusableKeys } from './tickets/satisfiable';
@@ -185,12 +181,11 @@ export { TicketsOfKey } from './tickets/tickets-of-key';
 export { defaultPoolShare } from './clients/shares';
 export { limitingHolder, shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults, rememberMsOf } from './tickets/policy-defaults';
-export { assertionProblem, type AssertionProblem } from './passkeys/assertion';
+export { assertionProblem } from './passkeys/assertion';
 export { voteChallenge } from './passkeys/challenge';
 export { passkeyScheme } from './passkeys/signatures';
 export { enrolmentCode, isPasskeyOrigin, matchesEnrolmentCode, passkeyId, relyingPartyOf } from './passkeys/identity';
 export {
-  type Passkey,
   PASSKEY_ALGORITHMS,
   type PasskeyAlgorithm,
   type PasskeyAssertion,
@@ -224,7 +219,6 @@ export {
 export {
   APP_BOUNDS,
   APP_KEYS,
-  APP_NAME,
   type AppClients,
   type AppDetails,
   appPrefix,

@@ -10,7 +10,7 @@ import type { TicketOperation } from './tickets/requests';
 // The requests of the shared state, exactly as they are encoded in JSON (Spec §14.3).
 
 /** Reads one key. */
-export interface Get {
+interface Get {
   readonly op: 'get';
   /** The key to read. */
   readonly key: string;

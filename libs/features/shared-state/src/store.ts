@@ -93,5 +93,5 @@ export class Store {
 }
 
 /** Returns the number of bytes by which the state grows when a storage key receives a value of the given length. */
-export const growth = (storageKey: Uint8Array, before: Sized | undefined, length: number): number =>
+const growth = (storageKey: Uint8Array, before: Sized | undefined, length: number): number =>
   length + (before === undefined ? storageKey.length : -before.length);

@@ -17,7 +17,7 @@ export const CHALLENGE_BYTES = 16;
  * A round of a dealing's proof whose challenge bit is 0. The dealer reveals the round's ephemeral secret, from which a
  * verifier recomputes the whole round.
  */
-export interface OpenedRound {
+interface OpenedRound {
   readonly ephemeral: bigint;
 }
 
@@ -25,7 +25,7 @@ export interface OpenedRound {
  * A round of a dealing's proof whose challenge bit is 1. It contains the round's ephemeral point and the encrypted
  * shares. Each share is encrypted by adding a mask that only the dealer and the receiving member can compute.
  */
-export interface SealedRound<P> {
+interface SealedRound<P> {
   readonly point: P;
   readonly masked: readonly bigint[];
 }

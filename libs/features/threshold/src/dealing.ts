@@ -6,7 +6,7 @@ import { evaluate, evaluateCommitments } from './polynomial';
 import { isThresholdRefusal, refuse, type ThresholdRefusal } from './refusal';
 
 /** The number of random bytes that a dealer needs. */
-export const DEALER_SEED_BYTES = 32;
+const DEALER_SEED_BYTES = 32;
 
 /**
  * Derives the mask that encrypts the share of member `index` in one round. The mask is a hash of the round's ephemeral

@@ -4,14 +4,14 @@ import { thresholdHash } from './hashing';
 import { isThresholdRefusal, refuse, type ThresholdRefusal } from './refusal';
 
 /** The maximum number of members that can share a key. */
-export const KEY_MEMBERS_MAX = 128;
+const KEY_MEMBERS_MAX = 128;
 /**
  * The number of rounds in a dealing's cut-and-choose proof. Each round halves a cheating dealer's chance, so each
  * attempt to forge a proof succeeds with probability 2^-128.
  */
-export const DEALING_ROUNDS = 128;
+const DEALING_ROUNDS = 128;
 /** The maximum length of a key's purpose label. */
-export const PURPOSE_LENGTH_MAX = 64;
+const PURPOSE_LENGTH_MAX = 64;
 
 /** The parameters of one distributed key generation. */
 export interface KeyInstanceOptions<P> {

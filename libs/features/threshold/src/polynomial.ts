@@ -30,7 +30,7 @@ function inverse(order: bigint, value: bigint): bigint {
 }
 
 /** Returns the Lagrange coefficients for interpolating at 0. The indices must be distinct and nonzero. */
-export function lagrangeAtZero(order: bigint, indices: readonly number[]): readonly bigint[] {
+function lagrangeAtZero(order: bigint, indices: readonly number[]): readonly bigint[] {
   invariant(new Set([0, ...indices]).size === indices.length + 1, 'the indices must be distinct and nonzero');
   return indices.map((own) => {
     let [above, below] = [1n, 1n];

@@ -7,7 +7,7 @@ import { interpolateAtZero } from './polynomial';
 import { isThresholdRefusal, type ThresholdRefusal } from './refusal';
 
 /** The size of a signature, which is a compressed point of G2. */
-export const SIGNATURE_BYTES = 96;
+const SIGNATURE_BYTES = 96;
 /** The domain separation tag for hashing messages to G2 (draft-irtf-cfrg-bls-signature, proof-of-possession scheme). */
 export const SIGNATURE_TAG = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_';
 

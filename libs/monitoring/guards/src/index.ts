@@ -4,7 +4,6 @@ export {
   GUARD_ROLES,
   listedAppointment,
   signedAppointment,
-  type Appointment,
   type GuardAuthority,
   type GuardRole,
   type SignedAppointment,

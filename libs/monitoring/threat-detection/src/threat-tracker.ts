@@ -2,7 +2,7 @@ import type { Threat, ThreatLevel } from '@concordat/guards';
 import type { Sign } from './detector';
 
 /** The interval between reports of an ongoing threat. */
-export const REPORT_EVERY_MS = 5_000;
+const REPORT_EVERY_MS = 5_000;
 /** A threat ends when it has not been observed for this long. */
 const OVER_AFTER_MS = 5_000;
 /**

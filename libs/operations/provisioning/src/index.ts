@@ -32,4 +32,4 @@ export { checkQuorum, partyChange, tableAfter, type PartyChange } from './party/
 export { addressOf, PartyFolder } from './party/party-folder';
 export { partyServices } from './party/party-services';
 export { distrustParty, trustParties } from './party/peers';
-export { fingerprintOf, partyDigest, readPublicFile, type Party } from './party/public-file';
+export { fingerprintOf, partyDigest, readPublicFile } from './party/public-file';

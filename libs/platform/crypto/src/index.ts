@@ -25,7 +25,7 @@ export { verifierPrimitives } from './verifier-primitives';
 export { loadBlsCommittee } from './bls/committee';
 export { isBlsRefusal } from './bls/refusal';
 export { isOwnerWritableOnly, userCaches, writableUserCache } from './user-cache';
-export { configFolder, expandHome, homeFolder, stateFolder, systemHome } from './user-folders';
+export { configFolder, expandHome, stateFolder, systemHome } from './user-folders';
 export { ensureKeyFile, userKeyFile } from './user-key';
 export { RecentCache } from './recent-cache';
 export { createInvitation, type Invitation, type InvitationScope, verifyInvitation } from './invitation';

@@ -8,7 +8,7 @@ export interface Link {
 }
 
 /** A set of members that can reach each other, directly or through other members. */
-export interface MemberGroup {
+interface MemberGroup {
   /** The members, in ascending order. */
   readonly members: readonly MemberIndex[];
   readonly weight: number;

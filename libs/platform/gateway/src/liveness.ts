@@ -30,7 +30,7 @@ export interface MemberView {
  * The health of this member: `partitioned` if it cannot exchange messages with a quorum, `degraded` if there is any
  * other problem. It is `halted` after the execution of a batch has failed.
  */
-export type Health = 'healthy' | 'degraded' | 'partitioned' | 'halted';
+type Health = 'healthy' | 'degraded' | 'partitioned' | 'halted';
 
 /** The status of the swarm, as seen by one member. */
 export interface SwarmView {

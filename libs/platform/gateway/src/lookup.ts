@@ -93,7 +93,7 @@ export const statusOf = (outcome: number | undefined): FinalStatus =>
   (outcome === undefined ? undefined : STATUS_OF_OUTCOME.get(outcome)) ?? 'rejected';
 
 /** Returns the outcome codes of one envelope in a block. */
-export function outcomesOf({ batch, outcomes }: DecisionRecord, envelopeIndex: number): Uint8Array {
+function outcomesOf({ batch, outcomes }: DecisionRecord, envelopeIndex: number): Uint8Array {
   let start = 0;
   for (const { summary } of batch?.envelopes.slice(0, envelopeIndex) ?? []) start += summary.count;
   return outcomes.subarray(start, start + (batch?.envelopes[envelopeIndex]?.summary.count ?? 0));

@@ -11,8 +11,7 @@ import { answerSocket } from './answer-socket';
 import { answerFrameworkError, type ErrorSink } from './http-errors';
 
 /** A parsed request body, or the reason why it is invalid. The reason completes the sentence "body is ...". */
-export type BodyReading =
-  { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: string };
+type BodyReading = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: string };
 
 /** How a service reads HTTP requests and writes responses. */
 export interface HttpOptions {
@@ -141,12 +140,12 @@ function followOnAllServers(adapter: FastifyAdapter, certificate: Certificate): 
 }
 
 /** Returns the headers that describe the service's current state, for every response. */
-export type StateHeaders = () => Readonly<Record<string, string>>;
+type StateHeaders = () => Readonly<Record<string, string>>;
 
 const REQUEST_ID = /^[A-Za-z0-9._-]{1,128}$/;
 
 /** Returns the request id that the sender supplied, or a new id if it is missing or invalid. */
-export function requestIdOf({ headers }: { readonly headers: Readonly<Record<string, unknown>> }): string {
+function requestIdOf({ headers }: { readonly headers: Readonly<Record<string, unknown>> }): string {
   const supplied = headers['x-request-id'];
   return typeof supplied === 'string' && REQUEST_ID.test(supplied) ? supplied : randomUUID();
 }
@@ -157,13 +156,13 @@ interface HeaderSink {
 }
 
 /** Writes the request id and the state headers to a response. */
-export function writeHeaders(requestId: string, reply: HeaderSink, stateHeaders: StateHeaders): void {
+function writeHeaders(requestId: string, reply: HeaderSink, stateHeaders: StateHeaders): void {
   reply.header('X-Request-ID', requestId);
   for (const [name, value] of Object.entries(stateHeaders())) reply.header(name, value);
 }
 
 /** Installs a hook that adds the standard headers to every response, including errors and unknown routes. */
-export function addResponseHeaders(adapter: FastifyAdapter, stateHeaders: StateHeaders): void {
+function addResponseHeaders(adapter: FastifyAdapter, stateHeaders: StateHeaders): void {
   adapter.getInstance().addHook('onSend', (request, reply, payload, done) => {
     writeHeaders(request.id, reply, stateHeaders);
     done(null, payload);

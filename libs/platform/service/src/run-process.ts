@@ -1,7 +1,7 @@
 import { errorMessage } from '@concordat/protocol';
 
 /** A grace period after a stop signal, during which the service keeps serving so that load balancers can notice. */
-export interface StopNotice {
+interface StopNotice {
   /** The length of the grace period. 0 means that the service stops immediately. */
   readonly delayMs: number;
   /** Makes the service report that it is no longer ready. */

@@ -28,7 +28,7 @@ function handBack(
 }
 
 /** Rejects a WebSocket upgrade with an HTTP error, and closes the connection. */
-export function refuseWebSocket(socket: Duplex, thrown: unknown): void {
+function refuseWebSocket(socket: Duplex, thrown: unknown): void {
   const { status, body } = errorReply(thrown);
   const text = JSON.stringify(body);
   const lines = [

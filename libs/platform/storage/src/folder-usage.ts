@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { sumOf } from '@concordat/protocol';
 
 /** One file of decisions. */
-export interface DecisionFile {
+interface DecisionFile {
   readonly firstSequence: number;
   readonly bytes: number;
 }

@@ -11,7 +11,6 @@ export { type FolderUsage, measureFolder, trimDiagnosticLogs } from './folder-us
 export { loadLevelBinding } from './level';
 export { LeaseTimesFile } from './counters/lease-times';
 export type { MessageNumbers } from './counters/message-numbers';
-export { nodeFileSystem } from './node-file-system';
 export type { DecisionStatistics } from './statistics';
 export { VoteLog } from './vote-log/vote-log';
 export { PageStore } from './pages/page-store';

@@ -5,7 +5,7 @@ import { DURATION_UNKNOWN, type DecisionRecord } from '@concordat/records';
  * The number of views for which the statistics keep a separate count of decided requests. Only the most recent views
  * that decided a request are kept.
  */
-export const VIEWS_MAX = 1000;
+const VIEWS_MAX = 1000;
 
 /** One block's contribution to the statistics. */
 export interface BlockCounts {

@@ -1,7 +1,7 @@
 import { type Meters } from './meters';
 
 /** Why the bus dropped a message instead of sending it. */
-export const BUS_DROP_REASONS = ['disconnected', 'overflow'] as const;
+const BUS_DROP_REASONS = ['disconnected', 'overflow'] as const;
 export type BusDropReason = (typeof BUS_DROP_REASONS)[number];
 
 /** The connection status and counters that a bus exposes. */

@@ -12,7 +12,7 @@ const SECRET =
   /^key$|secret|seed|passw|passphrase|token|authorization|credential|cookie|(?:private|signing|api|encryption)[-_]?key/i;
 
 /** Returns true if a field with this name must never be logged. */
-export const isSecretName = (name: string): boolean => SECRET.test(name);
+const isSecretName = (name: string): boolean => SECRET.test(name);
 
 function censorFields(fields: object, depth: number): Record<string, unknown> {
   return Object.fromEntries(

@@ -4,7 +4,7 @@ import { prettyStream } from './pretty';
 
 /** The log levels, from most verbose to silent. */
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
-export type LogLevel = (typeof LOG_LEVELS)[number];
+type LogLevel = (typeof LOG_LEVELS)[number];
 
 export interface LoggerOptions {
   /** The program's name, included in every line. */

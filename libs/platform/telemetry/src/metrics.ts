@@ -30,7 +30,7 @@ import { createTicketMetrics } from './ticket-metrics';
  * - `refused`: there was no room for it.
  * - `invalid`: it asks for a change that is not allowed.
  */
-export const REQUEST_OUTCOMES = OUTCOME_NAMES;
+const REQUEST_OUTCOMES = OUTCOME_NAMES;
 export type RequestOutcome = OutcomeName;
 
 /**
@@ -74,11 +74,11 @@ export type MemberStateName = (typeof MEMBER_STATES)[number];
  * The kinds of contributions that a member makes for the swarm key: a dealing during key generation, and a partial
  * signature. Invalid contributions are counted by these kinds.
  */
-export const SWARM_KEY_PARTS = ['dealing', 'signature'] as const;
+const SWARM_KEY_PARTS = ['dealing', 'signature'] as const;
 export type SwarmKeyPart = (typeof SWARM_KEY_PARTS)[number];
 
 /** The contributions to a ballot that can be invalid: a member's dealing for the ballot key, and a vote. */
-export const BALLOT_PARTS = ['dealing', 'vote'] as const;
+const BALLOT_PARTS = ['dealing', 'vote'] as const;
 export type BallotPart = (typeof BALLOT_PARTS)[number];
 
 const ENGINE_NAMES = Object.keys(ENGINES) as EngineName[];

@@ -33,7 +33,7 @@ export { LogVerifier } from './protection/log-verifier';
 export { must, verdictOf } from './verdict';
 export { certificateVerifier } from './verifier';
 export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';
-export { ensureLocalPolicy, localIdentity, policyCommand, withPolicyAdvice } from './approvals/local-setup';
+export { ensureLocalPolicy, localIdentity } from './approvals/local-setup';
 export { type LocalSwarm, readLocalSwarm } from './contexts/local-swarm';
 export { ContextError } from './contexts/context-error';
 export { readAuthorities, readToken } from './contexts/context-files';

@@ -32,7 +32,7 @@ export const checkDecisionText = (text: string, genesis: Genesis, across: Across
   verifyDecisionText(text, genesis, primitivesOf(genesis), across);
 
 /** Creates the error for an invalid epoch chain. */
-export const refusedChain = (reason: string): CliError =>
+const refusedChain = (reason: string): CliError =>
   new CliError(EXIT.no, 'EPOCHS_REFUSED', `the epoch chain is invalid: ${reason}.`);
 
 /**

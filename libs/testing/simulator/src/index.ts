@@ -1,6 +1,6 @@
 export { colluders } from './adversaries/collusion';
 export { Cluster, START } from './world/cluster';
-export { findAnomaly, type Anomaly } from './linearizability/check';
+export { findAnomaly } from './linearizability/check';
 export type { KeyAnswer, KeyCall, KeyOperation } from './linearizability/history';
 export { RandomCalls } from './linearizability/random-calls';
 export { CALM, optionsOf } from './schedules/options';
@@ -33,11 +33,7 @@ export {
   type SweepFigures,
   type SweepResult,
 } from './schedules/sweep';
-export { OPERATOR_EVENTS } from './operators/reach';
-export { READ_EVENTS } from './reads/reach';
-export { TICKET_EVENTS } from './tickets/reach';
 export { type StateSwept } from './state/reach';
-export { MIXED_EVENTS } from './workloads/reach';
 export {
   isMixed,
   MIXABLE_WORKLOADS,

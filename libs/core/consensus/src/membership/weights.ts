@@ -1,7 +1,7 @@
 import { faultsTolerated, faultyWeightMax, REPUTATION_ONE, sumOf } from '@concordat/protocol';
 
 /** The weight of a member with reputation 1, before the cap is applied. */
-export const WEIGHT_ONE = 100;
+const WEIGHT_ONE = 100;
 
 /**
  * Computes voting weights from reputations in millionths, using integers only (Spec §7.4).

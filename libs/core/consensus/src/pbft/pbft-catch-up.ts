@@ -147,7 +147,7 @@ function fewHolders(named: readonly NamedBatch[], committee: Committee): NamedBa
 }
 
 /** Returns the state of the unexecuted slots for a STATUS, in ascending order (Spec §10.1). */
-export function openSlots(context: Context, slots: Slots): SlotStatus[] {
+function openSlots(context: Context, slots: Slots): SlotStatus[] {
   const { executed } = context.ledger;
   const open: SlotStatus[] = [];
   for (const slot of slots.inOrder()) {
@@ -176,7 +176,7 @@ const VIEW_CHANGE_INTERVAL_MS = 250;
 const VIEW_CHANGES_REMEMBERED = 4096;
 
 /** Rate-limits the VIEW-CHANGEs that are sent in response to a FETCH. */
-export class ViewChangeAnswers {
+class ViewChangeAnswers {
   private readonly sentAt = new Map<string, Millis>();
 
   /** Returns true, and records the time, if the VIEW-CHANGE may be sent to the member now. */

@@ -36,7 +36,7 @@ import type { Module } from '../modules/module';
 export const stubSignature = (sender: MemberIndex): Uint8Array => Uint8Array.from({ length: 64 }, () => sender + 1);
 
 /** Returns a stub for a member's share of an aggregate signature. */
-export const stubShare = (sender: number): Uint8Array => new Uint8Array(BLS_SIGNATURE_BYTES).fill(sender + 1);
+const stubShare = (sender: number): Uint8Array => new Uint8Array(BLS_SIGNATURE_BYTES).fill(sender + 1);
 
 /** Returns a signer that produces stub signatures for a member of the committee. */
 export const stubSigner = ({ epoch, table }: Committee, sender: number, nextNumber: () => bigint): MessageSigner => ({

@@ -41,7 +41,7 @@ export function writeSignatures(writer: Writer, signatures: QuorumSignatures, ma
 }
 
 /** Decodes a list of signatures. Throws a LayoutError on malformed input. */
-export function readSignatureList(reader: Reader, limits: CertificateLimits): VoteSignature[] {
+function readSignatureList(reader: Reader, limits: CertificateLimits): VoteSignature[] {
   return readListed(reader, reader.count(limits.membersMax, 4), limits);
 }
 

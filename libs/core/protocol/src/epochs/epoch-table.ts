@@ -171,7 +171,7 @@ export const MEMBERS_MAX = 1024;
  * The maximum number of members in a swarm that uses a swarm key. The limit exists because each member's cost of
  * generating the key grows with the number of members.
  */
-export const SWARM_KEY_MEMBERS_MAX = 128;
+const SWARM_KEY_MEMBERS_MAX = 128;
 /** The lowest allowed `batchBytesMax` in a swarm that uses a swarm key, because key generation needs large requests. */
 const SWARM_KEY_BATCH_BYTES_MIN = 16 * 1024;
 /** The maximum number of operator keys in a member table. */

@@ -72,7 +72,7 @@ export type MemberOptions = Pick<Member, 'nodeId' | 'publicKey'> & Partial<Omit<
  * The smallest quorum size at which a BLS aggregate is cheaper to verify than a list of signatures. For the
  * measurements, see ADR 11.
  */
-export const AGGREGATE_SIGNERS_MIN = 23;
+const AGGREGATE_SIGNERS_MIN = 23;
 
 /**
  * Returns the certificate form that is cheapest to verify for the given engine and swarm size. PBFT members verify

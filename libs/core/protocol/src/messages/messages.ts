@@ -189,7 +189,7 @@ export interface Fetch extends Statement<'fetch'> {
 }
 
 /** BATCH: a batch in response to a FETCH for its digest. */
-export interface BatchSupply extends Statement<'batch'> {
+interface BatchSupply extends Statement<'batch'> {
   readonly batch: Batch;
 }
 

@@ -28,14 +28,14 @@ type Unnumbered = { [K in Numbered]: Omit<Unsigned<ContentOf<K>>, 'number'> }[Nu
 type Unaddressed<C> = Omit<C, 'epoch' | 'sender' | 'share'>;
 
 /** A CHECKPOINT before its digest is computed. */
-export interface CheckpointDraft {
+interface CheckpointDraft {
   readonly kind: 'checkpoint';
   readonly sequence: Sequence;
   readonly content: CheckpointContent;
 }
 
 /** A NEW-VIEW before the leader has signed its entries. */
-export type NewViewDraft = Omit<Unsigned<ContentOf<'newView'>>, 'entries'> & {
+type NewViewDraft = Omit<Unsigned<ContentOf<'newView'>>, 'entries'> & {
   readonly entries: readonly Omit<NewViewEntry, 'signature'>[];
 };
 

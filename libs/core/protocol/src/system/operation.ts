@@ -37,7 +37,7 @@ export interface JoinOperation extends WithBlsKey {
 }
 
 /** Removes a member. */
-export interface LeaveOperation {
+interface LeaveOperation {
   readonly kind: 'leave';
   readonly nonce: number;
   readonly node_id: string;
@@ -56,7 +56,7 @@ export interface RotateOperation extends WithBlsKey {
 }
 
 /** Rates a member's behavior. The new reputation is 70 % of the old reputation plus 30 % of the score. */
-export interface ReputationOperation {
+interface ReputationOperation {
   readonly kind: 'reputation';
   readonly nonce: number;
   readonly node_id: string;
@@ -66,7 +66,7 @@ export interface ReputationOperation {
 }
 
 /** Isolates a member that is proven Byzantine, so that its votes no longer count. */
-export interface IsolateOperation {
+interface IsolateOperation {
   readonly kind: 'isolate';
   readonly nonce: number;
   readonly node_id: string;
@@ -75,14 +75,14 @@ export interface IsolateOperation {
 }
 
 /** Ends a member's isolation, so that its votes count again. */
-export interface ReleaseOperation {
+interface ReleaseOperation {
   readonly kind: 'release';
   readonly nonce: number;
   readonly node_id: string;
 }
 
 /** Records that a member's software supports a newer protocol (Spec §7.10). */
-export interface UpgradeOperation {
+interface UpgradeOperation {
   readonly kind: 'upgrade';
   readonly nonce: number;
   readonly node_id: string;

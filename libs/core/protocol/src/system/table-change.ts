@@ -42,7 +42,7 @@ export interface DismissChange {
 export type TableStep = MemberChange | OperatorsChange | AppointChange | DismissChange;
 
 /** Applies several steps in order: either all of them or none. */
-export interface CombinedChange {
+interface CombinedChange {
   readonly kind: 'together';
   readonly changes: readonly TableStep[];
 }

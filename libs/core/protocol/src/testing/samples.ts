@@ -30,7 +30,7 @@ export function someBatch(swarm: TestSwarm): Batch {
  * Returns an epoch change that ends the current epoch at sequence 32. The next epoch has the same members, with one of
  * them isolated.
  */
-export function someChange(swarm: TestSwarm): EpochChange {
+function someChange(swarm: TestSwarm): EpochChange {
   const { table } = swarm.committee;
   const next: EpochTable = {
     ...table,

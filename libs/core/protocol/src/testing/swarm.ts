@@ -61,7 +61,7 @@ export const toySum = (shares: readonly Uint8Array[]): Uint8Array =>
   shares.reduce((sum, share) => sum.map((byte, at) => byte ^ (share[at] ?? 0)), new Uint8Array(BLS_SIGNATURE_BYTES));
 
 /** Returns a fake BLS key derived from a name. */
-export const toyBlsKey = (name: string): BlsKey => ({
+const toyBlsKey = (name: string): BlsKey => ({
   publicKey: concatBytes(portableHash(asciiBytes(`bls key of ${name}`)), new Uint8Array(16)),
   possession: new Uint8Array(BLS_SIGNATURE_BYTES).fill(1),
 });
@@ -150,7 +150,7 @@ export interface TestSwarm {
 }
 
 /** The options for the chain of a commit certificate. */
-export interface ChainOptions {
+interface ChainOptions {
   readonly parent?: Named;
   readonly above?: readonly { readonly view: number; readonly batch: Digest }[];
 }

@@ -9,9 +9,7 @@ export type ValidationKind = (typeof VALIDATION_KINDS)[number];
 /**
  * The kinds of messages about threats: evidence (Spec §8), a guard's report of a threat, and a guard's response to one.
  */
-export const THREAT_SUBJECT_KINDS = ['evidence', 'report', 'response'] as const;
-/** One of THREAT_SUBJECT_KINDS. */
-export type ThreatSubjectKind = (typeof THREAT_SUBJECT_KINDS)[number];
+export type ThreatSubjectKind = 'evidence' | 'report' | 'response';
 
 /** The kinds of events that subscribers can receive. */
 export const EVENT_KINDS = ['decided', 'decisions', 'view', 'member', 'security'] as const;

@@ -26,7 +26,7 @@ export interface CastRequest extends BallotCast {
 }
 
 /** A request that advances log time past a ballot's deadline, so that the ballot closes even if the swarm is idle. */
-export interface CloseRequest {
+interface CloseRequest {
   readonly kind: 'close';
   readonly ballot: string;
 }

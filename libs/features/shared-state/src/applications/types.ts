@@ -90,7 +90,7 @@ export type AppRepair =
   | { readonly op: 'resume_app'; readonly app: string };
 
 /** The function of an application that a request runs. */
-export interface AppInvocation {
+interface AppInvocation {
   readonly app: string;
   readonly function: string;
   /** JSON text. Default: `{}`. */

@@ -61,7 +61,7 @@ export interface StateChange {
 }
 
 /** A command to the orchestrator. Members only record that it was approved. */
-export interface OverrideChange {
+interface OverrideChange {
   readonly kind: 'override';
   readonly command: Readonly<Record<string, unknown>>;
 }

@@ -6,7 +6,7 @@ import type { OperationName } from '../requests';
  * Who may request an operation. `anybody` leaves the decision to the item's own rules, such as a namespace's writers.
  * `member` requires the signature of a member's gateway. `party` also accepts a member's key, and operator rights.
  */
-export type Permission = 'anybody' | 'operator' | 'party' | 'member';
+type Permission = 'anybody' | 'operator' | 'party' | 'member';
 
 interface CommonColumns {
   /** The first protocol that has the operation. */

@@ -35,7 +35,7 @@ export interface UploadArguments {
 }
 
 /** The operations on large arguments, which require protocol 3. */
-export type ArgumentsOperation =
+type ArgumentsOperation =
   UploadArguments | { readonly op: 'get_arguments'; readonly ticket: number; readonly part?: number };
 
 /** An approver's vote. It repeats the digest and the maximum cost that the approver was shown. */

@@ -59,7 +59,7 @@ export interface CostTerms {
 }
 
 /** A policy's optional terms for ticket keys. They require protocol 5, and are absent from a policy that does not set them. */
-export interface KeyTerms {
+interface KeyTerms {
   /**
    * How long the key of a `done` or `failed` ticket is remembered after its end, in milliseconds. With 0, the key is
    * deleted with its ticket, and can then run again. Default: 400 days, or 0 if `keep_ms` is below 30 days.

@@ -45,7 +45,7 @@ export interface SwarmState {
 }
 
 /** The default number of members of a new swarm. */
-export const DEFAULT_NODES = 4;
+const DEFAULT_NODES = 4;
 /** The default name of a new swarm. */
 export const DEFAULT_SWARM = 'local';
 

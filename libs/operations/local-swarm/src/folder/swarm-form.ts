@@ -29,7 +29,7 @@ export const PROFILES = {
 } as const satisfies Readonly<Record<string, BatchBounds>>;
 
 /** The name of a profile in PROFILES. */
-export type SwarmProfile = keyof typeof PROFILES;
+type SwarmProfile = keyof typeof PROFILES;
 
 /** Returns the member table settings for a swarm of `n` members with the given options. */
 export function settingsOf(

@@ -18,7 +18,7 @@ const PROBE_TIMEOUT_MS = 2_000;
 const ROUND_MAX_MS = 5_000;
 
 /** The system dependencies of a StartWait. Tests pass fakes. */
-export interface WaitSystem {
+interface WaitSystem {
   readonly nowMs: () => number;
   /** Resolves after `ms`, or rejects when `signal` aborts. */
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;

@@ -6,7 +6,7 @@ import { canonicalJson, fromBase64Url, toBase64Url, utf8Bytes } from '@concordat
 import { cellText, readJson, sha256, usageError } from '@concordat/tooling';
 import { z } from 'zod';
 
-export const PARTY_FORMAT = 'concordat-party/1';
+const PARTY_FORMAT = 'concordat-party/1';
 /** The signature scheme of a swarm that parties found. */
 export const SCHEME = 'ed25519';
 const FILE_BYTES_MAX = 16 * 1024;

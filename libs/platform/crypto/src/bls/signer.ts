@@ -6,7 +6,7 @@ import { blst } from './point';
 import { isReserved, possessionBytes } from './reserved';
 
 /** The size of a private key: a big-endian scalar from 1 to r - 1. */
-export const BLS_PRIVATE_KEY_BYTES = 32;
+const BLS_PRIVATE_KEY_BYTES = 32;
 
 /** Creates BLS signatures with one member's key. */
 export interface BlsSigner {

@@ -8,7 +8,7 @@ export type AffinePoint = readonly [x: bigint, y: bigint];
 
 export const P = 2n ** 255n - 19n;
 export const L = 2n ** 252n + 27742317777372353535851937790883648493n;
-export const NEUTRAL: AffinePoint = [0n, 1n];
+const NEUTRAL: AffinePoint = [0n, 1n];
 
 const modulo = (value: bigint, modulus = P): bigint => ((value % modulus) + modulus) % modulus;
 
@@ -63,7 +63,7 @@ const numberOf = (bytes: Uint8Array): bigint => BigInt(`0x${Buffer.from(bytes).r
  * Returns the point with this y (modulo p) and this parity of x, or undefined if the curve has none. Does not reject
  * "-0".
  */
-export function pointAt(y: bigint, odd: boolean): AffinePoint | undefined {
+function pointAt(y: bigint, odd: boolean): AffinePoint | undefined {
   const u = modulo(y * y - 1n);
   const xx = modulo(u * inverse(D * y * y + 1n));
   let x = power(xx, (P + 3n) / 8n);
@@ -75,7 +75,7 @@ export function pointAt(y: bigint, odd: boolean): AffinePoint | undefined {
 export const encode = ([x, y]: AffinePoint): Uint8Array => littleEndian(y + (x % 2n) * 2n ** 255n);
 
 /** Decodes a point leniently: reduces y modulo p and allows "-0". */
-export function decodeLax(bytes: Uint8Array): AffinePoint | undefined {
+function decodeLax(bytes: Uint8Array): AffinePoint | undefined {
   const whole = numberOf(bytes);
   return pointAt(whole % 2n ** 255n, whole >= 2n ** 255n);
 }

@@ -8,7 +8,7 @@ import { explainClockError } from './clock-error';
 import { whyMissing } from './missing';
 
 /** A member for which the proposal is waiting. */
-export interface AwaitedMember {
+interface AwaitedMember {
   readonly nodeId: NodeId;
   readonly state: MemberState;
   readonly why: string;

@@ -16,7 +16,7 @@ export type BusCredentials =
   | { readonly kind: 'token'; readonly token: string };
 
 /** The PEM files for a TLS connection. */
-export interface BusTls {
+interface BusTls {
   readonly caFile?: string;
   readonly certFile?: string;
   readonly keyFile?: string;

@@ -4,7 +4,7 @@ import { type Bus, type BusStatus } from '../bus/bus';
 import { BusClosedError, BusRequestError, InvalidSubjectError, PayloadTooLargeError } from '../bus/bus-errors';
 
 /** The callbacks through which a bus under test reports events. */
-export interface BusListeners {
+interface BusListeners {
   readonly onStatus?: (status: BusStatus) => void;
   readonly onError?: (error: Error, subject: string) => void;
   readonly onFatal?: (error: InvariantError) => void;

@@ -58,7 +58,7 @@ function routeMethod(http: string, operation: NamedOperation): Method {
 const RELEASES_WITH_REQUIRED_ENDPOINTS: readonly string[] = ['0.1.0', '0.2.0'];
 
 /** Returns whether a process can be ready without the NATS endpoint that these operations share. */
-export const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since'>[]): boolean =>
+const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since'>[]): boolean =>
   !sharing.some(({ since }) => RELEASES_WITH_REQUIRED_ENDPOINTS.includes(since));
 
 /**

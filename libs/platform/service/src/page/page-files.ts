@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { isMissing } from '@concordat/files';
 
 /** One file of the live page, ready to be sent. */
-export interface PageFile {
+interface PageFile {
   readonly type: string;
   readonly body: Buffer;
   readonly gzipped: Buffer;

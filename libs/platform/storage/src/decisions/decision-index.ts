@@ -35,7 +35,7 @@ import { isLevelDamage, openOrRecreateLevel, type Level, type OpenedLevel, write
 import { countBlock, StatisticsCounter, type DecisionStatistics } from '../statistics';
 
 /** The maximum number of entries that `find` examines in each key space. */
-export const FIND_STEPS_MAX = 32;
+const FIND_STEPS_MAX = 32;
 const CACHE_BYTES = 4 << 20;
 
 interface Put {

@@ -53,7 +53,7 @@ export interface DecisionStoreOptions {
 const INDEXED_AT_ONCE = 1024;
 
 /** The maximum number of decisions that one call of `recent` returns. */
-export const RECENT_MAX = 1000;
+const RECENT_MAX = 1000;
 
 /**
  * Stores a member's decisions in order. State transfers leave gaps and old decisions may be dropped, so reading an

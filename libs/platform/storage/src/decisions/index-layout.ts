@@ -61,7 +61,7 @@ const SPACE = {
 } as const;
 
 /** Returns true if at least one of the envelope's requests has the outcome `decided`. */
-export const decidedAny = ({ outcomes }: IndexedEnvelope): boolean => outcomes.includes(OUTCOMES.decided);
+const decidedAny = ({ outcomes }: IndexedEnvelope): boolean => outcomes.includes(OUTCOMES.decided);
 
 /** The key of the IndexHead. */
 export const HEAD_KEY = Uint8Array.of(SPACE.head);

@@ -28,7 +28,7 @@ export interface EnvelopeSketch {
 }
 
 /** Returns a gateway's envelope with `count` small requests. */
-export function sketchEnvelope(gateway: string, firstNonce: number, count: number): Envelope {
+function sketchEnvelope(gateway: string, firstNonce: number, count: number): Envelope {
   const request = {
     value: asciiBytes('{"do":"it"}'),
     category: 'general',

@@ -8,7 +8,7 @@ import { errorResultOf } from './tool';
 import { inputReader, type InputSchema, inputSchemaOf } from './tool-input';
 
 /** The result of `tools/call`. */
-export type ToolResult = {
+type ToolResult = {
   readonly content: { readonly type: 'text'; readonly text: string }[];
   readonly structuredContent: Answer;
   readonly isError?: true;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ToolError } from './tool';
 
 /** One argument, in the subset of JSON Schema that all model providers accept. */
-export interface FieldSchema {
+interface FieldSchema {
   readonly type: string;
   readonly description?: string;
   readonly enum?: readonly unknown[];

@@ -71,7 +71,7 @@ const operatorCommand = (words: string, command?: CommandOf): string =>
   command?.(words.split(' '), 'operator')?.replace(' --as-operator', '') ?? `concordat ${words}`;
 
 /** Returns the command with which operators let the client `id` request and execute tickets of a kind. */
-export function policyCommand(kind: string, id: string, command?: CommandOf): string {
+function policyCommand(kind: string, id: string, command?: CommandOf): string {
   const words = `ticket policy set ${kind} --requester ${id} --executor ${id} --approver APPROVER_ID --life ${LIFE_DAYS}d`;
   return operatorCommand(words, command);
 }

@@ -48,7 +48,7 @@ export interface AcrossEpochs {
  * Returns the one epoch that is trusted without a chain. Throws a CertificateError if `trustedTable` is invalid or
  * contradicts the genesis.
  */
-export function trustedEpochs(genesis: Genesis, { hash }: VerifierPrimitives, trustedTable?: EpochTable): Epochs {
+function trustedEpochs(genesis: Genesis, { hash }: VerifierPrimitives, trustedTable?: EpochTable): Epochs {
   const first = new Epochs(hash, genesis.table);
   if (trustedTable === undefined) return first;
   const later = epochsOfTable(hash, trustedTable);

@@ -4,7 +4,7 @@ import { isGeneratorObject, isMap, isSet } from 'node:util/types';
 // The body of a generator runs only when it is read, which must happen while its ticket is started.
 
 /** The most items that are read from an iterator. An endless one would otherwise exhaust the memory. */
-export const ITEMS_MAX = 100_000;
+const ITEMS_MAX = 100_000;
 
 type Source = Iterator<unknown, unknown> | AsyncIterator<unknown, unknown>;
 

@@ -5,7 +5,7 @@ import { resultJson } from './result-json';
 import type { StoredOutcome } from './ticket-store';
 
 /** The maximum size of a stored result's JSON text. */
-export const RESULT_BYTES_MAX = 16 * 1024 * 1024;
+const RESULT_BYTES_MAX = 16 * 1024 * 1024;
 /**
  * The start of a ticket's reason if the ticket is done but its result was not stored. The Python client uses the same
  * text.

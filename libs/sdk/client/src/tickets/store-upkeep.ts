@@ -14,7 +14,7 @@ import type { Marker, StoredOutcome, StorePruning } from './ticket-store';
 /** The most records that one call deletes. Each call adds one, so a backlog shrinks. */
 export const PRUNED_MAX = 32;
 /** The most records of version 0.4.0 that one call looks up. */
-export const SCANNED_MAX = 100;
+const SCANNED_MAX = 100;
 /** How long a call waits for the upkeep, which continues afterwards. */
 const WAIT_MS = 5_000;
 const SCAN_ENDED = 'ended';

@@ -16,7 +16,7 @@ import type { VerifierPrimitives } from '../verifier';
 /** The `format` field of a ticket receipt. */
 export const TICKET_RECEIPT_FORMAT = 'concordat.ticket-receipt.v1';
 /** The default for how far the clock of the machine that checks a receipt may be behind the true time. */
-export const CLOCK_ERROR_MS = 250;
+const CLOCK_ERROR_MS = 250;
 
 /**
  * A ticket's state after one of its changes, signed by f + 1 members. {@link verifyReceipt} verifies it offline (Spec

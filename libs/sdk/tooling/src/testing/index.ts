@@ -2,5 +2,4 @@ export { FakeServer, type FakeAnswer, type FakeRequest, type Routes } from './fa
 export { LoneMember } from './lone-member';
 export { startTestBroker } from './nats';
 export { temporaryFolder } from './temporary-folder';
-export { partyId, streamOf, ticketOf } from './tickets';
-export { wholeAnswer } from './whole-answer';
+export { partyId, ticketOf } from './tickets';

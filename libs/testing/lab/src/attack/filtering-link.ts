@@ -3,7 +3,7 @@ import { type BrokerProxy, type Direction, openBrokerProxy } from '../broker-pro
 import { FrameReader, type Frame } from './nats-frames';
 
 /** The filter's decision for a message: drop it, or forward it after this many milliseconds. */
-export type FilterDecision = 'lost' | number;
+type FilterDecision = 'lost' | number;
 /** Decides whether a message is dropped, delayed or forwarded immediately. */
 export type MessageFilter = (direction: Direction, subject: string) => FilterDecision;
 

@@ -2,7 +2,7 @@ import { DEFAULT_REPLICA_CONFIG } from '@concordat/consensus';
 import { type MessageFilter } from './filtering-link';
 
 /** The random source and the clock that a message filter uses. */
-export interface FaultSources {
+interface FaultSources {
   /** Returns a number in [0, 1). */
   readonly random: () => number;
   readonly nowMs: () => number;

@@ -23,11 +23,11 @@ export interface SoakReport {
 }
 
 /** The first minute of a soak test in which memory use is compared with the memory use in minute 1. */
-export const SETTLED_MINUTE = 5;
+const SETTLED_MINUTE = 5;
 /** The allowed memory growth, as a fraction. */
-export const GROWTH_MAX = 0.1;
+const GROWTH_MAX = 0.1;
 /** The allowed memory of a member under load, in MB. */
-export const RSS_MAX_MB = 250;
+const RSS_MAX_MB = 250;
 
 /** Checks the measurements of a soak test against the memory limits. */
 export function soakReport(scenario: string, protocol: string, minutes: readonly SoakMinute[]): SoakReport {

@@ -13,7 +13,7 @@ import {
 } from '@concordat/protocol';
 
 /** An honest leader's NEW-VIEW, with the material that a Byzantine member can use to forge a proof against it. */
-export interface NewViewMaterial {
+interface NewViewMaterial {
   readonly hash: Hash;
   /** The last sequence before the epoch. */
   readonly base: Sequence;

@@ -16,7 +16,7 @@ export type KeyStep =
   | { readonly op: 'put'; readonly key: string; readonly value: string }
   | { readonly op: 'delete'; readonly key: string };
 
-export interface KeyTransaction {
+interface KeyTransaction {
   readonly op: 'txn';
   readonly if?: readonly KeyCondition[];
   readonly then?: readonly KeyStep[];

@@ -24,7 +24,7 @@ export const MESSAGE_SIZES: readonly number[] = [4, 7, 16, 31, 64, 100];
  * The number of batches decided per run. It is a multiple of the checkpoint interval, so that the average cost per
  * decision includes the correct share of checkpoint messages.
  */
-export const MEASURED_DECISIONS = 32;
+const MEASURED_DECISIONS = 32;
 const CHECKPOINT_INTERVAL = 8;
 /** The time allowed for all members to start. */
 const WARM_UP_MS = 500;

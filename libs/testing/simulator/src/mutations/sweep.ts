@@ -7,7 +7,7 @@ import type { Mutation, Seen } from './mutation';
 import { bytesOf, playScene, type SceneResult } from './scene';
 
 /** Whether the mutated message is sent in addition to the original or instead of it. */
-export type Placing = 'beside' | 'instead';
+type Placing = 'beside' | 'instead';
 
 /**
  * One run of the scenario with one mutated message. `place` is the index of that message among those that the member

@@ -5,7 +5,7 @@ export const ASKER_LIES = ['picked_statements', 'changed_question', 'old_round']
 export type AskerLie = (typeof ASKER_LIES)[number];
 
 /** The cases that schedules with unordered reads should reach. */
-export const READ_EVENTS = [
+const READ_EVENTS = [
   'accepted',
   'accepted_get',
   'accepted_list',

@@ -4,7 +4,7 @@ import { PROTOCOL_STEPS, stepOfAppend, STEPS_OF, type ProtocolStep } from './pro
 import { STRATEGIES, type STRATEGIES_OF, type Strategy } from './schedule';
 
 /** The machine and network faults that are counted for coverage. */
-export const MACHINE_FAULTS = [
+const MACHINE_FAULTS = [
   'loss',
   'repeat',
   'reorder',

@@ -17,7 +17,7 @@ import type { Violation } from '../verdict';
 import { Workload } from './workload';
 
 /** The statistics of a run. */
-export interface ScheduleStats {
+interface ScheduleStats {
   readonly events: number;
   readonly messages: number;
   readonly sequences: number;
@@ -88,7 +88,7 @@ export function runSchedule(
 }
 
 /** Collects the result of a cluster's run. */
-export function resultOf(seed: number, cluster: Cluster): ScheduleResult {
+function resultOf(seed: number, cluster: Cluster): ScheduleResult {
   const { options, violations, trace, agreement, requests, admissions, conduct, network, witness } = cluster;
   const views = cluster.correctMembers.map((member) => member.engine?.state().view ?? 0);
   return {

@@ -215,7 +215,7 @@ export interface MembershipOptions {
 }
 
 /** The ballots of a schedule. Secret votes are random bytes, because the replicated state never inspects them. */
-export interface BallotsOptions {
+interface BallotsOptions {
   /** The number of ballots to open, or 0 for none. */
   readonly questions: number;
   readonly voters: number;

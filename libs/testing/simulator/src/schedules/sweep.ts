@@ -8,7 +8,7 @@ import { runSchedule, type ScheduleResult } from './run-schedule';
 import type { Profile } from './schedule';
 
 /** One in this many schedules uses real hashes and signatures. */
-export const REAL_INTERVAL = 200;
+const REAL_INTERVAL = 200;
 
 /** Statistics summed over many schedules. */
 export interface SweepFigures {
@@ -100,7 +100,7 @@ export const nothingSwept = (): SweepResult => ({
  * Runs one seed exactly as a sweep does. It uses real cryptography if `real` is given and the seed is a multiple of
  * REAL_INTERVAL. The run depends only on these arguments.
  */
-export function runSeed(
+function runSeed(
   seed: number,
   engine: EngineName = 'pbft',
   real?: Cryptography,
