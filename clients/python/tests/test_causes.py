@@ -5,10 +5,10 @@ from typing import Any
 from unittest import mock
 
 from concordat_client import Key, Swarm, SwarmError
-from concordat_client.actions.approval_loop import is_outage
 from concordat_client.causes import Causes
 from concordat_client.errors import NotSent
 from concordat_client.state.locks import _is_transient
+from concordat_client.tickets.approval_loop import is_outage
 
 from .fakes import three_rounds
 from .party_fakes import Parties

@@ -4,9 +4,9 @@ import unittest
 from typing import Any
 
 from concordat_client.actions.advice import Advice
-from concordat_client.actions.replaced_approvers import suffice
 from concordat_client.state.errors import refusal
 from concordat_client.tickets.outcomes import done
+from concordat_client.tickets.replaced_approvers import suffice
 
 
 class DerivedCostTest(unittest.TestCase):

@@ -1,1 +1,1 @@
-"""The one loop that requests, waits for and runs tickets (docs/actions.md). TypeScript has the same rules."""
+"""Finds an action's ticket, and runs the action once (docs/actions.md). TypeScript has the same rules."""

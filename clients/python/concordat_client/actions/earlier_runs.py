@@ -14,10 +14,10 @@ from ..tickets.client import Tickets
 from ..tickets.outcomes import no_effect
 from ..tickets.store_access import StoreAccess
 from ..tickets.stores import RunRecord, TicketStore
+from ..tickets.ticket_states import has_run, is_unfinished, is_unused, still_running, ticket_error
 from .action_call import ActionCall
 from .advice import Advice
 from .equal_tickets import equal_tickets
-from .ticket_states import has_run, is_unfinished, is_unused, still_running, ticket_error
 
 INTERRUPTED = {"outcome": "unsure", "reason": "the effect was interrupted"}
 

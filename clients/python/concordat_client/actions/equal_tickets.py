@@ -10,8 +10,8 @@ from ..state.errors import StateError
 from ..tickets.answers import Ticket, TicketState
 from ..tickets.arguments import arguments_text
 from ..tickets.client import KEY_RECORDS_PROTOCOL, Tickets
+from ..tickets.ticket_states import is_rejected, is_unfinished, is_unused
 from .action_call import ActionCall
-from .ticket_states import is_rejected, is_unfinished, is_unused
 from .tolerance import accepted_pointers
 
 # The number of a kind's latest tickets among which a call looks for equal actions that are not running.

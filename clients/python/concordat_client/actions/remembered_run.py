@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from ..tickets.action_markers import ActionMarkers, EarlierRun
+from ..tickets.action_markers import ActionMarkers
 from ..tickets.client import Tickets
-from ..tickets.ended_ticket import check_same_run
+from ..tickets.ended_ticket import EarlierRun, check_same_run
 from ..tickets.marker_format import MarkedAction, action_of, parse_marker
 from ..tickets.store_access import StoreAccess
 from ..tickets.stores import TicketStore
+from ..tickets.ticket_states import has_run, is_unfinished, is_unstarted, withdraw
 from .action_call import ActionCall
-from .ticket_states import has_run, is_unfinished, is_unstarted, withdraw
 
 
 def remembered_run(tickets: Tickets, call: ActionCall, store: TicketStore | None, timeout: float) -> EarlierRun | None:

@@ -10,22 +10,21 @@ from ..errors import SwarmError, VerificationError
 from ..scope import interruptible
 from ..state.errors import StateError
 from ..steps import Steps
-from ..tickets.action_markers import EarlierRun
 from ..tickets.answers import Ticket
+from ..tickets.approval_loop import ApprovalLoop, LoopOptions, without_run
 from ..tickets.attempt import TicketedResult
 from ..tickets.client import Tickets
-from ..tickets.ended_ticket import result_of_earlier
+from ..tickets.ended_ticket import EarlierRun, result_of_earlier
 from ..tickets.store_access import StoreAccess
 from ..tickets.store_upkeep import StoreUpkeep
 from ..tickets.stores import TicketStore
+from ..tickets.ticket_states import has_run, is_unstarted, is_withdrawn, still_running, ticket_error, withdraw
 from .action_call import ActionCall
 from .advice import Advice
-from .approval_loop import ApprovalLoop, LoopOptions, without_run
 from .earlier_runs import INTERRUPTED, EarlierRuns
 from .remembered_run import remembered_run
 from .store_executor import StoreExecutor
 from .ticket_choice import TicketChoice
-from .ticket_states import has_run, is_unstarted, is_withdrawn, still_running, ticket_error, withdraw
 
 T = TypeVar("T")
 

@@ -8,6 +8,7 @@ from ..errors import SwarmError
 from ..state.errors import StateError
 from ..steps import Steps
 from ..tickets.answers import Ticket
+from ..tickets.approval_loop import PAUSE_MAX_SECONDS, is_outage
 from ..tickets.attempt import Action, Attempt, TicketedResult
 from ..tickets.client import Tickets
 from ..tickets.lazy_results import completed
@@ -16,7 +17,6 @@ from ..tickets.store_access import StoreAccess
 from ..tickets.stores import TicketStore
 from ..tickets.ticket_wait import TicketWait
 from .action_call import ActionCall
-from .approval_loop import PAUSE_MAX_SECONDS, is_outage
 
 
 class StoreExecutor:

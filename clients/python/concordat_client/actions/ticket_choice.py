@@ -5,11 +5,7 @@ from __future__ import annotations
 from ..state.errors import StateError
 from ..tickets.answers import Ticket
 from ..tickets.client import Tickets
-from .action_call import ActionCall
-from .earlier_runs import EarlierRuns
-from .equal_tickets import parsed_arguments
-from .purpose import caller_id_of, purpose_of
-from .ticket_states import (
+from ..tickets.ticket_states import (
     effective_cost,
     has_run,
     hidden_open_ticket,
@@ -21,6 +17,10 @@ from .ticket_states import (
     ticket_error,
     withdraw,
 )
+from .action_call import ActionCall
+from .earlier_runs import EarlierRuns
+from .equal_tickets import parsed_arguments
+from .purpose import caller_id_of, purpose_of
 
 OTHER_ACTION = (
     "for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key"

@@ -10,7 +10,6 @@ from pathlib import Path
 
 from ..actions.action_call import ActionCall
 from ..actions.advice import Advice
-from ..actions.approval_loop import LoopOptions
 from ..actions.run_action import ActionOptions, approve_action, run_action
 from ..actions.store_executor import StoreExecutor
 from ..aio.swarm import AsyncSwarm
@@ -22,6 +21,7 @@ from ..state.requests import TIMEOUT_SECONDS
 from ..steps import Steps
 from ..swarm import Swarm
 from ..tickets.answers import Ticket
+from ..tickets.approval_loop import LoopOptions
 from ..tickets.attempt import TicketedResult
 from ..tickets.durable_files import make_folder
 from ..tickets.files import file_store

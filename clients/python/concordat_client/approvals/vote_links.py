@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from ..actions.approver_keys import can_vote
-from ..actions.replaced_approvers import current_policy
 from ..errors import SwarmError, VerificationError
 from ..swarm import Swarm
 from ..tickets.answers import Ticket
+from ..tickets.approver_keys import can_vote
+from ..tickets.replaced_approvers import current_policy
 
 # A message is useful without its best link, so it does not wait long for a read.
 LOOKUP_SECONDS = 3.0

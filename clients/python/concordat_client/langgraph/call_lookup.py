@@ -10,10 +10,10 @@ from typing import NamedTuple
 from ..actions.action_call import CONVERSATION_DIGITS, ActionCall, Caller
 from ..actions.equal_tickets import LATEST_MAX, is_same_json, parsed_arguments
 from ..actions.ticket_choice import find_ticket
-from ..actions.ticket_states import has_run, is_unfinished, is_unused
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..encoding import sha256
 from ..tickets.arguments import action_digest
+from ..tickets.ticket_states import has_run, is_unfinished, is_unused
 from .conversation import is_random_id
 from .gate import ToolGate
 from .generated_values import without

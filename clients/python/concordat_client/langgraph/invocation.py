@@ -15,7 +15,6 @@ from langchain_core.tools import BaseTool
 
 from .. import StateError
 from ..actions.earlier_runs import inside_action
-from ..actions.ticket_states import ticket_error
 from ..aio.call import AsyncCall
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.local_swarm import notify
@@ -26,6 +25,7 @@ from ..scope import interruptible
 from ..steps import Steps, Switch, run_blocking
 from ..tickets.attempt import TicketedResult
 from ..tickets.effects import bridged
+from ..tickets.ticket_states import ticket_error
 from .call_lookup import CallLookup, ToolCall
 from .conversation import conversation_of
 from .gate import ToolGate

@@ -8,10 +8,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from .. import StateError
-from ..actions.ticket_states import ticket_error
 from ..aio.call import AsyncCall
 from ..pools import SETUP
 from ..steps import run_blocking
+from ..tickets.ticket_states import ticket_error
 from .gate import ToolGate
 from .pauses import WaitingCall, waiting_calls_in
 from .tool import ProtectedTool

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple, cast
 from ..state.errors import StateError
 from .answers import Ticket
 from .client import Tickets
+from .ended_ticket import EarlierRun
 from .marker_format import MarkedAction, MarkedRun, action_of, end_of, marker_text, parse_marker, short_executor
 from .store_access import StoreAccess
 from .stores import Marker, RunRecord
@@ -26,18 +27,6 @@ _UNKNOWN = {
     "partial": "shrunk",
     "state": "unsure",
 }
-
-
-class EarlierRun(NamedTuple):
-    """A run that keeps the store from running an action again."""
-
-    # It is `done`, `failed`, `started` while it runs, or `unsure`. It is `partial` unless the swarm has the same state.
-    ticket: Ticket
-    record: RunRecord
-    # False if the run had other arguments, or was bound to another function.
-    is_same: bool
-    # True if this client was its executor.
-    is_own: bool
 
 
 class Verdict(NamedTuple):

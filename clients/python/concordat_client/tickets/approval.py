@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
-from ..actions.approval_loop import ApprovalLoop, LoopOptions, without_run
-from ..actions.approval_loop import OnWaiting as OnWaiting
-from ..actions.ticket_states import hidden_open_ticket, is_rejected, is_unfinished, is_unused
 from ..scope import interruptible
 from ..state.errors import StateError
 from ..steps import Steps
 from .answers import Ticket
+from .approval_loop import ApprovalLoop, LoopOptions, without_run
+from .approval_loop import OnWaiting as OnWaiting
+from .loop_client import LoopClient
+from .ticket_states import hidden_open_ticket, is_rejected, is_unfinished, is_unused
 from .ticket_wait import TicketWait
-
-if TYPE_CHECKING:
-    from .client import Tickets
 
 
 def _current_ticket(request: Callable[..., Ticket]) -> Ticket:
@@ -38,7 +35,7 @@ def _current_ticket(request: Callable[..., Ticket]) -> Ticket:
 
 
 def approval(
-    tickets: Tickets, request: Callable[..., Ticket], waiting: TicketWait, on_waiting: OnWaiting | None
+    tickets: LoopClient, request: Callable[..., Ticket], waiting: TicketWait, on_waiting: OnWaiting | None
 ) -> Steps[Ticket]:
     """Returns the approved ticket. `request` is `Tickets.request` with the action's fields filled in."""
     return ApprovalLoop(tickets, LoopOptions(waiting, on_waiting)).run(lambda: _current_ticket(request), without_run)

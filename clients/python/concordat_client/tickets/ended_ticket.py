@@ -2,20 +2,29 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import Any, NamedTuple, TypedDict
 
 from ..state.errors import StateError
 from .answers import Ticket
 from .outcomes import NOT_STORED, read_result
 from .stores import RunRecord
 
-if TYPE_CHECKING:
-    from .action_markers import EarlierRun
-
 _NO_RESULT = "this store has no result: it was settled, or ran with another store"
 _NEEDS_KEY = "a stored result cannot be checked without its key: pass the ticket instead of its id"
 DAMAGED = "its record in the store is damaged, or belongs to another action"
 TO_RUN_AGAIN = "choose a new ticket key, or set the option `reuse`"
+
+
+class EarlierRun(NamedTuple):
+    """A run that keeps the store from running an action again."""
+
+    # It is `done`, `failed`, `started` while it runs, or `unsure`. It is `partial` unless the swarm has the same state.
+    ticket: Ticket
+    record: RunRecord
+    # False if the run had other arguments, or was bound to another function.
+    is_same: bool
+    # True if this client was its executor.
+    is_own: bool
 
 
 class _Warned(TypedDict, total=False):

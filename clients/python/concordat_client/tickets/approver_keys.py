@@ -10,8 +10,8 @@ from ..clients.answers import AdmittedClient
 from ..clients.client import Clients
 from ..errors import SwarmError, VerificationError
 from ..state.session import Session
-from ..tickets.answers import Policy
-from ..tickets.ticket_wait import CHECK_SECONDS
+from .answers import Policy
+from .ticket_wait import CHECK_SECONDS
 
 
 class ApproverKeys(NamedTuple):
