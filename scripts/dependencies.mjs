@@ -32,6 +32,10 @@ ${[
   .map((cells) => `| ${cells.join(' | ')} |`)
   .join('\n')}
 
+## Python
+
+The Python client needs no other package. Its extra \`cryptography\` brings constant-time signing. It is built with \`flit_core\` (BSD-3-Clause), which \`scripts/packages/python.mjs\` pins, and fetches with micromamba or pip.
+
 ## The NATS client
 
 Concordat uses \`nats\` 2.29.3, the last version under that name. Its makers have moved on to the \`@nats-io/*\` packages, version 3, so fixes to the client do not reach Concordat. Both versions speak the same protocol, so a migration would change no message, and a swarm could be upgraded one member at a time.

@@ -1,12 +1,14 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import * as sources from '@concordat/client';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ensuredBuildPython } from '../src/testing/ensured';
 import type { LocalUp } from '../src/testing/local-up';
 import { EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
 import { BOTH_WAYS, DECIDED, deciding, IMPORT, PYTHON, REQUIRE, wrongCalls } from './programs';
 
 const GENESIS = '.concordat/local/genesis.json';
 const ROLLDOWN = join(ROOT, 'node_modules/.bin/rolldown');
+const BUNDLE = join(ROOT, 'dist/client/index.cjs');
 const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
 
 let command: EmptyFolder;
@@ -72,7 +74,9 @@ describe('the installed @concordat/client', () => {
   });
 
   it('exports the same names and classes in ESM and CommonJS', async () => {
-    const names = Object.keys(sources).sort();
+    const built = await folder.run('node', '-p', 'Object.keys(require(process.argv[1])).join()', BUNDLE);
+    const names = built.split(',').sort();
+    expect(names).toEqual(expect.arrayContaining(['connect', 'verifyDecision', 'openSums', 'guarded']));
     const seen: unknown = JSON.parse(await runIn(folder, 'both.mjs', BOTH_WAYS));
     expect(seen).toEqual({ imported: names, required: names, isRecognized: true });
   });
@@ -118,14 +122,41 @@ describe('the installed @concordat/client', () => {
 describe('the Python package concordat-client', () => {
   withSwarm();
   const git = process.env['INSTALL_FROM_GIT'];
+  const directory = join(ROOT, 'clients/python');
+  const wheel = packed('concordat_client', '-py3-none-any.whl');
+  const sdist = packed('concordat_client', '.tar.gz');
 
   it.each([
-    ['its wheel', packed('concordat_client', '-py3-none-any.whl')],
-    ['its source distribution', packed('concordat_client', '.tar.gz')],
-    ...(git ? [['git', `${git.replace('#', '@')}#subdirectory=clients/python`]] : []),
-  ])('gets and verifies a decision when installed from %s', async (_, source) => {
+    { from: 'its wheel', source: [wheel] },
+    { from: 'its source distribution', source: [sdist] },
+    { from: 'its directory', source: [directory] },
+    { from: 'its directory, as editable', source: ['--editable', directory] },
+    ...(git ? [{ from: 'git', source: [`${git.replace('#', '@')}#subdirectory=clients/python`] }] : []),
+  ])('gets and verifies a decision when installed from $from', async ({ source }) => {
     const folder = agentFolder();
-    await folder.run('python3', '-m', 'pip', 'install', '--no-index', '--target', '.', source);
-    expect(await folder.run('python3', '-S', '-c', PYTHON)).toBe(`${VERSION} {'replicas': 7}`);
+    const python = ensuredBuildPython();
+    folder.env['PYTHONPATH'] = python.path;
+    const offline = ['--no-index', '--no-build-isolation', '--check-build-dependencies'];
+    await folder.run(python.command, '-m', 'pip', 'install', ...offline, '--target', '.', ...source);
+    const script = `import site; site.addsitedir('.')${PYTHON}`;
+    expect(await folder.run('python3', '-BS', '-c', script)).toBe(`${VERSION} {'replicas': 7}`);
+  });
+
+  it('declares its licence and extras, and includes its README', async () => {
+    const folder = new EmptyFolder();
+    await folder.run('python3', '-m', 'zipfile', '--extract', wheel, '.');
+    const metadata = folder.read(`concordat_client-${VERSION}.dist-info/METADATA`);
+    expect(metadata).toContain('License-Expression: Apache-2.0');
+    expect(metadata).toContain(readFileSync(join(directory, 'README.md'), 'utf8'));
+    expect(metadata.match(/(?<=^Requires-Dist: cryptography.*extra == ")\w+/gm)).toEqual(['cryptography', 'langgraph']);
+  });
+
+  it('has the same bytes when it is built again from its source distribution', async () => {
+    const folder = new EmptyFolder();
+    await folder.run('tar', '-xmzf', sdist, '--strip-components=1');
+    const script = JSON.stringify(pathToFileURL(join(ROOT, 'scripts/packages/python.mjs')));
+    await folder.run('node', '-e', `import(${script}).then(({ buildPython }) => buildPython('.', '.'))`);
+    for (const archive of [wheel, sdist])
+      expect(readFileSync(folder.file(basename(archive))).equals(readFileSync(archive))).toBe(true);
   });
 });

@@ -5,6 +5,7 @@ import { givenSetting } from '../given.mjs';
 import { checkFileList } from './file-lists.mjs';
 import { ARCHIVES, PACKED, readText, REGISTRY } from './manifest.mjs';
 import { inTemporaryFolder, output } from './programs.mjs';
+import { buildPython } from './python.mjs';
 import { versionedFiles } from './versioned-files.mjs';
 
 /** Returns the image registry for this release: `CONCORDAT_REGISTRY`, or the default in package.json. */
@@ -36,7 +37,7 @@ const PACKERS = {
     await (await import('./client.mjs')).stageClient(work);
     npmPack(work, work);
   },
-  python: (work) => output('python3', ['clients/python/build_backend.py', work]),
+  python: buildPython,
   chart: async (work) => packDeployment('chart', (await import('./deployments.mjs')).stageChart, work),
   compose: async (work) => packDeployment('compose', (await import('./deployments.mjs')).stageCompose, work),
 };

@@ -60,14 +60,7 @@ const EXPECTED = {
     ...PYTHON,
     ...below(`concordat_client-${VERSION}.dist-info`, ['METADATA', 'RECORD', 'WHEEL', 'licenses/LICENSE']),
   ],
-  sdist: below(`concordat_client-${VERSION}`, [
-    ...PYTHON,
-    'LICENSE',
-    'PKG-INFO',
-    'README.md',
-    'build_backend.py',
-    'pyproject.toml',
-  ]),
+  sdist: below(`concordat_client-${VERSION}`, [...PYTHON, 'LICENSE', 'PKG-INFO', 'README.md', 'pyproject.toml']),
   chart: below('concordat', [
     ...['.helmignore', 'Chart.yaml', 'LICENSE', 'README.md', 'values.schema.json', 'values.yaml'],
     ...sources('k8s/concordat', 'templates', /\.(yaml|tpl|txt)$/),

@@ -12,7 +12,7 @@ import os
 import re
 from typing import cast
 
-from .native import SEED_BYTES, signer_of
+from .native import SEED_BYTES, signer_of, warn_of_variable_time
 
 Point = tuple[int, int, int, int]
 
@@ -147,7 +147,8 @@ class Key:
     """An Ed25519 private key (RFC 8032) that identifies a client and signs its requests.
 
     `Key()` generates a random key, and `Key(seed)` derives one from 32 bytes. `public` is the public key. Signing
-    uses `cryptography` or PyNaCl if installed. Otherwise it uses pure Python, which does not run in constant time.
+    uses `cryptography` or PyNaCl if installed. Otherwise it uses pure Python, which does not run in constant time,
+    and a key from a seed or a file then logs one warning.
 
     A key that has replaced a client's first key needs that client's id as `client_id`. `read_key` sets it.
     """
@@ -156,6 +157,7 @@ class Key:
         if client_id is not None and not (isinstance(client_id, str) and re.fullmatch("[A-Za-z0-9_-]{43}", client_id)):
             raise ValueError("client_id must be a client id, which has 43 characters")
         self.client_id = client_id
+        self._is_stored = bool(seed)
         self._seed = seed or os.urandom(SEED_BYTES)
         self._native = signer_of(self._seed)
         digest = hashlib.sha512(self._seed).digest()
@@ -171,6 +173,8 @@ class Key:
         """Returns the 64-byte signature of the message."""
         if self._native:
             return self._native.sign(bytes(message))
+        if self._is_stored:
+            warn_of_variable_time()
         nonce = _hash(self.prefix, message)
         point = encode(_base().times(nonce))
         scalar = (nonce + _hash(point, self.public, message) * self.scalar) % L

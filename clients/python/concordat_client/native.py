@@ -8,10 +8,15 @@ from __future__ import annotations
 import contextlib
 import functools
 import importlib
+import logging
+import threading
 from collections.abc import Callable
 from typing import NamedTuple
 
 SEED_BYTES = 32
+
+# The first warning acquires this lock, and nothing releases it.
+_warned = threading.Lock()
 
 
 class Signer(NamedTuple):
@@ -45,3 +50,11 @@ def signer_of(seed: bytes) -> Signer | None:
     """Returns a native signer, or None if neither library works or the seed is not 32 bytes long."""
     library = _installed() if len(seed) == SEED_BYTES else None
     return library(bytes(seed)) if library else None
+
+
+def warn_of_variable_time() -> None:
+    """Logs one warning per process. The module `warnings` would raise an exception under `-W error`."""
+    if _installed() is None and _warned.acquire(blocking=False):
+        logging.getLogger("concordat_client").warning(
+            "a stored key signs in pure Python, whose timing can reveal the key: run `pip install cryptography`"
+        )

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import pickle
+import subprocess
 import sys
 import unittest
+from pathlib import Path
 from unittest import mock
 
 from concordat_client import Key, ed25519, native
@@ -31,7 +33,28 @@ class Signing(unittest.TestCase):
         return signed
 
     def test_each_native_library_replaces_pure_python_and_produces_the_same_signatures(self) -> None:
-        plain = self.signed_without("cryptography", "nacl")
+        with mock.patch.object(ed25519, "warn_of_variable_time"):
+            plain = self.signed_without("cryptography", "nacl")
         with mock.patch.object(ed25519, "_base", side_effect=AssertionError("it computes in plain Python")):
             self.assertEqual(self.signed_without("nacl"), plain)
             self.assertEqual(self.signed_without("cryptography"), plain)
+
+
+class TimingWarning(unittest.TestCase):
+    def warnings_of(self, statement: str, *options: str) -> list[str]:
+        """The option -S hides all installed packages."""
+        program = f"from concordat_client import Key; {statement}; {statement}"
+        command = [sys.executable, "-BE", "-W", "error", *options, "-c", program]
+        ended = subprocess.run(command, cwd=Path(__file__).parents[1], capture_output=True, text=True, check=True)
+        self.assertEqual(ended.stdout, "")
+        return ended.stderr.splitlines()
+
+    def test_stored_keys_log_one_warning_and_still_sign_when_warnings_are_errors(self) -> None:
+        (warning,) = self.warnings_of("Key(bytes(32)).sign(b'a')", "-S")
+        self.assertIn("pip install cryptography", warning)
+
+    def test_a_temporary_key_and_a_key_that_does_not_sign_log_nothing(self) -> None:
+        self.assertEqual(self.warnings_of("Key().sign(b'a'); Key(bytes(32))", "-S"), [])
+
+    def test_a_stored_key_logs_nothing_with_a_native_library(self) -> None:
+        self.assertEqual(self.warnings_of("Key(bytes(32)).sign(b'a')"), [])

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { ROOT } from './swarm';
 import { USER_ENVIRONMENT } from './user-environment';
 
-/** Python with httpx and websockets. */
+/** A Python with further packages. */
 export interface Python {
   readonly command: string;
   /** The value for PYTHONPATH. */
@@ -24,6 +24,9 @@ export const ensuredPython = (): Python => ensured('ensurePython') as Python;
 
 /** Returns the command of a Python with mypy and ruff. Throws if none can be found or installed. */
 export const ensuredPythonTools = (): string => ensured('ensurePythonTools') as string;
+
+/** Finds or installs a Python with the client's build backend. Throws if that fails. */
+export const ensuredBuildPython = (): Python => ensured('ensureBuildPython', 'packages/python.mjs') as Python;
 
 /** Returns the command of a Python with LangGraph. Throws if none can be found or installed. */
 export const ensuredLangGraphPython = (): string => ensured('ensureLangGraphPython') as string;
