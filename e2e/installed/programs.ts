@@ -1,9 +1,13 @@
 // Sample programs that use the clients. The programs are strings that tests write to an installation's directory, so
 // that their imports resolve to the installed packages and not to this checkout.
 
-const NAMES = '{ connect, genesisFromJson, portablePrimitives, verifyDecision }';
-export const IMPORT = `import ${NAMES} from '@concordat/client';`;
-export const REQUIRE = `const ${NAMES} = require('@concordat/client');`;
+// The deprecated `genesisFromJson` of the root shows that the types of both entries fit together.
+const NAMES = '{ connect, genesisFromJson }';
+const VERIFIERS = '{ portablePrimitives, verifyDecision }';
+export const IMPORT = `import ${NAMES} from '@concordat/client';
+import ${VERIFIERS} from '@concordat/client/verify';`;
+export const REQUIRE = `const ${NAMES} = require('@concordat/client');
+const ${VERIFIERS} = require('@concordat/client/verify');`;
 
 /** The expected output of the `deciding` program. */
 export const DECIDED = '[{"replicas":7},true,false]';

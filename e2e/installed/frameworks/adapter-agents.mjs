@@ -2,7 +2,7 @@
 // installed. Runs an agent of that framework with a scripted model that pays invoices. Prints the payments and the tool
 // results that the model received.
 import { readFileSync } from 'node:fs';
-import { connect, fileStore, guarded } from '@concordat/client';
+import { connect, fileStore, withTicket } from '@concordat/client';
 import { z } from 'zod';
 
 /**
@@ -66,7 +66,7 @@ const { ticketed } = await import(`./${kind}.mjs`);
 const [agent, executor] = [await connect(reach), await connect({ ...reach, keyFile: 'agent.json' })];
 const paid = [];
 const store = await fileStore(`store-${kind}`);
-const execute = guarded(
+const execute = withTicket(
   executor,
   { kind, store, cost: ({ amount }) => amount },
   (payment) => `payment ${paid.push(payment)}`,
