@@ -25,6 +25,7 @@ const SOURCES = [
 ];
 
 const metrics = JSON.parse(readFileSync(join(ROOT, 'observability/metrics.json'), 'utf8'));
+const codes = JSON.parse(readFileSync(join(ROOT, 'libs/sdk/tooling/src/error-codes.json'), 'utf8'));
 const namesOf = (exported) => Object.keys(exported).sort();
 const sources = await loadSources(ROOT, 'offered', SOURCES);
 const { REQUIRED, LOCAL, COMPARED, PROFILES } = sources.memberSettings;
@@ -50,6 +51,7 @@ const offer = {
   ),
   settings: each(({ settings }) => acceptedBy(settings)),
   profiles: namesOf(PROFILES),
+  errors: namesOf({ ...codes.command, ...codes.clients, ...codes.mcp, ...sources.api.ERRORS }),
 };
 const refused = process.argv
   .slice(2)

@@ -1,6 +1,6 @@
 import { bundled } from './bundled.mjs';
+import { errorParts } from './error-parts.mjs';
 import { formattedMarkdown, keepWritten, withParts } from './generated-files.mjs';
-import { readJson } from './packages/manifest.mjs';
 import { versionedFiles } from './packages/versioned-files.mjs';
 import { settingsParts } from './settings-parts.mjs';
 
@@ -20,11 +20,7 @@ const { GENERATED } = await bundled('libs/platform/api', 'src/reference/generate
 for (const [path, content] of Object.entries(GENERATED))
   keepWritten(path, typeof content === 'string' ? content : await withParts(path, content), COMMAND);
 keepWritten(SETTINGS, await withParts(SETTINGS, await settingsParts()), COMMAND);
-for (const [part, codes] of Object.entries(readJson('libs/sdk/tooling/src/error-codes.json'))) {
-  const rows = Object.entries(codes).map(([code, text]) => `| \`${code}\` | ${text} |`);
-  const table = ['| Code | Meaning, and what to do |', '| --- | --- |', ...rows].join('\n');
-  keepWritten(ERRORS, await withParts(ERRORS, { [part]: table }), COMMAND);
-}
+keepWritten(ERRORS, await withParts(ERRORS, await errorParts()), COMMAND);
 // The command reference comes from the definitions that `concordat --help` also uses.
 const { commandReference } = await bundled('apps/cli', 'src/help/reference.ts');
 keepWritten(COMMANDS, await formattedMarkdown(COMMANDS, await commandReference()), COMMAND);

@@ -101,4 +101,5 @@ export const breaksOf = (old: Offer, now: Offer): string[] => [
     each(`${name}:`, was, is, (labels, all, metric) => missing(`${metric}:`, labels, all)),
   ),
   ...missing('the profile', old.profiles, now.profiles),
+  ...missing('the error code', old.errors, now.errors),
 ];

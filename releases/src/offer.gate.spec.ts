@@ -124,6 +124,7 @@ describe('the backward compatibility check', () => {
       change: ({ metrics }) => metrics['consensus-node']!['byzantine_detections']!.pop(),
       says: 'byzantine_detections: kind is gone',
     },
+    { name: 'a removed error code', change: ({ errors }) => errors.pop(), says: 'the error code' },
     { name: 'a removed settings profile', change: ({ profiles }) => profiles.pop(), says: 'the profile' },
   ];
 

@@ -60,6 +60,8 @@ export interface Offer {
   /** Sample values that each setting accepts. */
   readonly settings: ByService<Readonly<Record<string, readonly string[]>>>;
   readonly profiles: readonly string[];
+  /** The error codes of the command, the clients, the MCP server and the API. */
+  readonly errors: readonly string[];
 }
 
 const fileOf = (release: string): string => join(FOLDER, release, 'offer.json');

@@ -7,7 +7,7 @@ import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './sha
 import { takesContext } from '../discovery/context-option';
 
 /** The exit codes that all commands share, each with its meaning. */
-export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
+const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
   [EXIT.done, 'success'],
   [EXIT.no, 'the operation failed or was rejected, or the verified file is invalid'],
   [EXIT.usage, 'invalid command line or input'],

@@ -5,7 +5,7 @@ import { createProgram } from '../program';
 import { Session } from '../session';
 import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups, type CommandHelp } from './command-help';
-import { EXIT_CODES, examplesScript, examplesSection } from './help';
+import { examplesScript, examplesSection } from './help';
 import { oldSpellingsOf } from '../arguments/renamed-option';
 import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './shared-options';
 import { commandAt, fullNameOf, OLD_NAMES } from '../commands/old-names';
@@ -161,11 +161,7 @@ export async function commandReference(): Promise<string> {
       groups.map(({ heading, entries }) => [`[${heading}](${anchorOf(heading)})`, links(entries)]),
     ),
     '## Exit codes',
-    ...table(
-      ['Code', 'Meaning'],
-      EXIT_CODES.map(([code, meaning]) => [String(code), meaning]),
-    ),
-    '`lock`, `ticket run` and `ticket wait` have additional exit codes, which their sections list.',
+    '[Error codes](errors.md) explains each exit code, and the code of each error.',
     '## Global options',
     'Every command accepts `--help` and these options, except that `--context` is only for commands that use an existing swarm. A [context](operating/contexts.md) also supplies the defaults for keys and other credentials.',
     ...table(['Option', 'Description'], optionRows(program)),

@@ -58,7 +58,7 @@ export class Output implements Reporter {
     const lines = [`concordat: ${message}`, ...(details?.lines ?? [])];
     // Scripts may compare the text, so only a terminal gets this line. A server can send any text as its code.
     if (this.surroundings.interactive && code !== 'USAGE' && /^\w{1,64}$/.test(code))
-      lines.push(`code: ${code} (see "Error codes" in the manual)`);
+      lines.push(`error code: ${code} (see "Error codes" in the manual)`);
     const text = lines.join('\n    ');
     this.surroundings.err(`${this.json ? inSignedOrder(JSON.stringify({ error })) : text}\n`);
   }

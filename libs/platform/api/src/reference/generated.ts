@@ -8,7 +8,7 @@ import {
 import { isInternal } from '../operation';
 import type { Route } from '../routes';
 import { ALL_OPERATIONS, type NamedOperation, type OperationName } from '../table';
-import { callTables, errorTable, fieldsOf } from './markdown';
+import { callTables, fieldsOf } from './markdown';
 
 /**
  * The operations that a client implementation needs besides those on proposals. The specification lists the fields of
@@ -84,6 +84,5 @@ export const GENERATED: Readonly<Record<string, string | Readonly<Record<string,
     catalogue: ['FAILURE_MESSAGES = {', ...pythonCatalogue, '}'].join('\n'),
   },
   'docs/api.md': { calls: callTables() },
-  'docs/errors.md': { api: errorTable() },
   'docs/specification/interfaces.md': { calls: specified.map(fieldsOf).join('\n\n') },
 };

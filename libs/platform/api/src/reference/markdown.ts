@@ -91,10 +91,3 @@ export function callTables(operations = ALL_OPERATIONS): string {
   const head = ['name', 'HTTP', 'NATS endpoint', 'role', 'restricted', 'since', 'description'];
   return [...tables].map(([title, rows]) => `${title}\n\n${table(head, rows)}`).join('\n\n');
 }
-
-/** Renders the Markdown table of all error codes. */
-export const errorTable = (): string =>
-  table(
-    ['Status', 'Code', 'Meaning'],
-    Object.entries(ERRORS).map(([name, [status, meaning]]) => [String(status), code(name), meaning]),
-  );
