@@ -62,7 +62,7 @@ export function registerEvidence(program: Command, session: Session): void {
     .option('--node-id <id>', 'list only the evidence against this member', subjectToken)
     .option(
       '--out <file>',
-      'save the evidence here, for `concordat member isolate --evidence`; as JSON if the name ends with .json',
+      'save the evidence, for `concordat member isolate --evidence`; as JSON if the name ends with .json',
     )
     .option('--file <file>', 'verify the evidence in this file offline, instead of fetching it from a member')
     .option('--epochs <file>', 'with --file: the epoch chain, as written by `concordat audit epochs --out`')
