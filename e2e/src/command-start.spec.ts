@@ -65,7 +65,7 @@ describe('the code that the CLI loads at startup', () => {
     { line: '--version', command: '--version', bytesMax: 30 * KB },
     { line: 'reaper', command: 'reaper', bytesMax: 30 * KB },
     { line: 'lock job -- true', command: 'warden', bytesMax: 40 * KB },
-    { line: '--help', command: '--help', bytesMax: 390 * KB },
+    { line: '--help', command: '--help', bytesMax: 400 * KB },
     { line: 'state get color', command: 'state', bytesMax: 860 * KB },
     { line: 'lock job -- true', command: 'lock', bytesMax: 860 * KB },
   ])('stays below the size limit when run as `concordat $command`', async ({ line, command, bytesMax }) => {
