@@ -1,5 +1,4 @@
 import { ERRORS } from '@concordat/api';
-import { EXIT } from '@concordat/tooling';
 import { filesIn, textOf } from './repository-files';
 
 type Table = Readonly<Record<'command' | 'clients' | 'mcp' | 'api', object>>;
@@ -12,7 +11,9 @@ const undocumented = (codes: readonly unknown[]): unknown[] => codes.filter((cod
 
 describe('the page of error codes', () => {
   it('has every exit code', () => {
-    expect(undocumented(Object.values(EXIT))).toEqual([]);
+    const codes = textOf('libs/sdk/tooling/src/errors.ts').match(/(?<=^ {2}\w+: )\d+(?=,$)/gm) ?? [];
+    expect(codes).toContain('78');
+    expect(undocumented(codes)).toEqual([]);
   });
 
   it('has every code that the Python client raises', () => {
