@@ -201,6 +201,20 @@ export const EXECUTION = [
     ],
   },
   {
+    name: 'state-compared-only-by-voters',
+    section: '3',
+    rule: 'An observer or isolated member also stops if its state differs from the certified one.',
+    patches: [patch('member/checkpoints', 'dropOldest(this.own, KEPT_PER_MEMBER)', 'dropOldest(this.own, 0)')],
+    killers: [test('consensus/member/checkpoints', 'halts after a restart, although it does not vote')],
+  },
+  {
+    name: 'diverged-member-ends-epoch',
+    section: '3',
+    rule: 'A member whose state differs at the end of an epoch reports that difference.',
+    patches: [patch('member/reconfiguration', ' || this.checkpoints.hasDiverged', '')],
+    killers: [test('consensus/member/checkpoints', 'halts at the end of an epoch without reaching an assertion')],
+  },
+  {
     name: 'unequal-checkpoints-counted',
     section: '3',
     rule: 'Only matching CHECKPOINTs count towards a stable checkpoint.',

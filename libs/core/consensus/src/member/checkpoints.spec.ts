@@ -1,5 +1,13 @@
-import { type CheckpointContent, type Sequence, ZERO_DIGEST } from '@concordat/protocol';
-import { Driver } from '../testing/driver';
+import {
+  type CheckpointContent,
+  Committee,
+  OBSERVER,
+  portableHash,
+  type Sequence,
+  ZERO_DIGEST,
+} from '@concordat/protocol';
+import { NOTHING_RECOVERED } from '../replica';
+import { Driver, joinEnvelope, OPERATOR, testCommittee, testLedger } from '../testing';
 
 /** Decides and executes `count` sequences at the member. */
 function execute(member: Driver, count: number, first = 1): void {
@@ -124,5 +132,46 @@ describe('checkpointing at a member', () => {
     for (const sequence of [4, 3996]) for (const sender of [0, 2]) checkpoint(member, sender, content, sequence);
     expect(member.replica.state().stable).toBe(3996);
     expect(member.takeEffects()).toHaveLength(1);
+  });
+});
+
+describe('a node whose state differs from a certificate that arrives later', () => {
+  const other = { stateDigest: ZERO_DIGEST, boundary: 0 as Sequence, nextTableHash: ZERO_DIGEST };
+  const members = testCommittee().table.members.map((member, index) => ({ ...member, isolated: index === 1 }));
+
+  function certify(node: Driver, content: CheckpointContent, sequence: number): string[] {
+    node.takeEffects();
+    for (const sender of [0, 2, 3]) checkpoint(node, sender, content, sequence);
+    return node.takeEffects();
+  }
+
+  it.each([
+    ['an observer', OBSERVER, testCommittee()],
+    ['an isolated member', 1, new Committee({ ...testCommittee().table, members }, portableHash)],
+  ])('halts as %s', (_, self, committee) => {
+    const node = new Driver(self, { committee });
+    execute(node, 4);
+    expect(certify(node, other, 4)[0]).toBe('halt');
+  });
+
+  it('halts after a restart, although it does not vote', () => {
+    const ledger = testLedger();
+    for (const sequence of [1, 2, 3, 4]) ledger.execute(sequence as Sequence, undefined);
+    const state = { sequence: ledger.executed, bytes: ledger.encode() };
+    const node = new Driver(OBSERVER, { recovered: { ...NOTHING_RECOVERED, state } });
+    expect(certify(node, other, 4)[0]).toBe('halt');
+  });
+
+  it('halts at the end of an epoch without reaching an assertion', () => {
+    const member = new Driver(1, { committee: testCommittee(4, { operators: [OPERATOR] }) });
+    const batch = member.batch('join', joinEnvelope(4).requests[0]);
+    const slot = { ...member.slotOf('null'), digest: batch.digest };
+    member.from(0, { kind: 'prePrepare', ...slot, batch });
+    for (const sender of [0, 2, 3]) member.from(sender, { kind: 'commit', ...slot });
+    execute(member, 3, 2);
+    certify(member, ownContent(member), 4);
+    execute(member, 8, 5);
+    expect(ownContent(member).boundary).toBe(12);
+    expect(certify(member, { ...ownContent(member), stateDigest: ZERO_DIGEST }, 12)[0]).toBe('halt');
   });
 });

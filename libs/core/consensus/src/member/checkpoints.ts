@@ -1,6 +1,7 @@
 import { signedStatement } from '@concordat/evidence';
 import {
   checkpointDigest,
+  dropOldest,
   type Checkpoint,
   type CheckpointCertificate,
   type CheckpointContent,
@@ -31,6 +32,8 @@ export class Checkpoints {
   private readonly received = new Map<MemberIndex, Map<Sequence, Verified<Checkpoint>>>();
   /** The certificate of the stable checkpoint. Undefined at the start of an epoch. */
   certificate: CheckpointCertificate | undefined;
+  /** True once a quorum has certified a state that differs from this member's state. */
+  hasDiverged = false;
 
   constructor(
     private readonly context: Context,
@@ -50,14 +53,17 @@ export class Checkpoints {
     const pages = context.ledger.pages();
     context.emit({ kind: 'persist', record: { kind: 'state', sequence, state: tree.state, pages } });
     this.snapshots.keep(sequence, { tree, pages }, certified);
-    if (sequence >= context.stable && context.votes) this.sendCheckpoint(sequence, content);
+    if (sequence >= context.stable) this.takeCheckpoint(sequence, content);
     this.stabilise(sequence);
   }
 
-  private sendCheckpoint(sequence: Sequence, content: CheckpointContent): void {
+  /** Keeps the content to compare it with its certificate, and sends the CHECKPOINT if this member votes. */
+  private takeCheckpoint(sequence: Sequence, content: CheckpointContent): void {
     const { context } = this;
     this.own.set(sequence, content);
-    if (this.sent.has(sequence)) return;
+    // An observer may receive no certificate until the epoch ends.
+    if (!context.votes) dropOldest(this.own, KEPT_PER_MEMBER);
+    if (!context.votes || this.sent.has(sequence)) return;
     this.sent.set(sequence, undefined);
     context.vote({ kind: 'checkpoint', sequence, content }, this.collectorOf(sequence));
   }
@@ -152,7 +158,7 @@ export class Checkpoints {
       { tree, pages: ledger.pages() },
       this.certificate?.sequence === sequence ? this.certificate : undefined,
     );
-    if (this.context.votes) this.sendCheckpoint(sequence, content);
+    this.takeCheckpoint(sequence, content);
   }
 
   private stabilise(sequence: Sequence): CheckpointCertificate | undefined {
@@ -199,6 +205,7 @@ export class Checkpoints {
     const { hash } = this.context;
     const { sequence, content } = certificate;
     if (checkpointDigest(hash, sequence, content) === checkpointDigest(hash, sequence, own)) return;
+    this.hasDiverged = true;
     this.context.emit({
       kind: 'halt',
       reason: `the state has diverged: its digest after sequence ${String(sequence)} is ${own.stateDigest} on this member, but a quorum certified ${content.stateDigest}`,

@@ -128,7 +128,7 @@ export class Reconfiguration {
     const { certificate } = this.checkpoints;
     const table = ledger.nextTable;
     if (this.isOver || boundary === 0 || ledger.executed !== boundary || table === undefined) return;
-    if (certificate?.sequence !== boundary) return;
+    if (certificate?.sequence !== boundary || this.checkpoints.hasDiverged) return;
     const state = this.snapshots.stateAt(boundary);
     invariant(state !== undefined, 'the state at the end of the epoch must be stored');
     const change: EpochChange = { certificate, table };
