@@ -18,7 +18,10 @@ export class ExportBody {
   private readonly descriptor: number;
   private end = 0;
 
-  constructor(private readonly path: string) {
+  constructor(
+    private readonly path: string,
+    private readonly beforeReplacing?: (file: string, header: string) => void,
+  ) {
     const file = fileToReplace(path);
     const name = temporaryName(file ?? join(tmpdir(), 'concordat-log'));
     this.subject = file === undefined ? `the temporary copy of ${path} in ${tmpdir()}` : path;
@@ -58,6 +61,7 @@ export class ExportBody {
         writing(path, () => file.write(chunk));
         at += chunk.length;
       }
+      if (target !== undefined) writing(path, () => this.beforeReplacing?.(target, header));
       writing(path, () => file.commit());
     } finally {
       writing(path, () => file.close());

@@ -96,6 +96,23 @@ describe('`concordat audit log export`', () => {
     expect(readdirSync(folder).sort()).toEqual(['genesis.json', 'log.json']);
   });
 
+  it.each([
+    ['swarm', /"swarm_id":"\w+"/, `"swarm_id":"${'f'.repeat(64)}"`],
+    ['log', /"log":"logger"/, '"log":"logger_restored_1"'],
+  ])('keeps each export of another %s under a new name', async (_, field, other) => {
+    await exported();
+    const earlier = readFileSync(file(), 'utf8').replace(field, other);
+    for (const text of [earlier, `${earlier}{"truncated`]) {
+      writeFileSync(file(), text);
+      const { exitCode, err } = await log('export', file());
+      expect([exitCode, err]).toEqual([0, expect.stringContaining('another log or swarm')]);
+      expect(readFileSync(/kept as (.+)\.\n/.exec(err)![1]!, 'utf8')).toBe(text);
+    }
+    logger.append(1);
+    expect(await exported()).toEqual(logger.texts);
+    expect(readdirSync(folder).filter((name) => name.endsWith('.old'))).toHaveLength(2);
+  });
+
   it('replaces the target of a link with a file that only the owner can read', async () => {
     writeFileSync(file('target'), '', { mode: 0o644 });
     symlinkSync(file('target'), file());

@@ -11,6 +11,7 @@ import { ExportBody } from '../../log/export-body';
 import { fetchLog } from '../../log/fetch-log';
 import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
 import { type OpenLog, parseLog, withExport } from '../../log/open-log';
+import { keepOtherExport } from '../../log/other-export';
 import { isTicketList, parsedValues } from '../../log/tickets/ticket-list';
 import { integer } from '../../arguments/options';
 import { apiOf } from '../../member-api';
@@ -112,7 +113,7 @@ interface ExportOptions extends LogOptions {
 async function exportLog(file: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session);
   const { withoutArchive } = options;
-  const body = new ExportBody(file);
+  const body = new ExportBody(file, (earlier, header) => keepOtherExport(earlier, header, session.output));
   try {
     return printVerdict(await fetchLog(loggerOf(options, session), trust, { withoutArchive, body }), session);
   } finally {

@@ -1,0 +1,32 @@
+import { randomBytes } from 'node:crypto';
+import { logHeaderIn } from '@concordat/client/internal';
+import { isMissing, renameFile, systemCode } from '@concordat/files';
+import { type Output } from '../output/output';
+import { jsonValuesIn } from './json-values';
+
+/**
+ * Renames `file` if it is an export of another log or swarm than the one in `header`. A restore begins a new log, so
+ * the file may be the only copy of the old one.
+ */
+export function keepOtherExport(file: string, header: string, output: Output): void {
+  if (!mayBeOtherExport(file, header)) return;
+  const kept = `${file}.${randomBytes(6).toString('hex')}.old`;
+  renameFile(file, kept);
+  output.warning(`${file} may be the only export of another log or swarm, so it is kept as ${kept}.`);
+}
+
+function mayBeOtherExport(file: string, header: string): boolean {
+  try {
+    const [earlier = ''] = jsonValuesIn(file);
+    return logOf(earlier) !== logOf(header);
+  } catch (thrown) {
+    // A malformed file is no export, but an unreadable one may be another user's export.
+    const cause = thrown instanceof Error ? thrown.cause : undefined;
+    return systemCode(cause) !== undefined && !isMissing(cause);
+  }
+}
+
+function logOf(header: string): string {
+  const { swarm_id, head } = logHeaderIn(header);
+  return `${swarm_id} ${head.value.log}`;
+}
