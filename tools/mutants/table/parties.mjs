@@ -101,8 +101,8 @@ export const PARTIES = [
   mutant(
     'token-despite-limits',
     'A client with a role, quota or expiry gets no token and no nkey.',
-    ['clients/grant-client', ' && terms === undefined', ''],
-    'gives a client with limits neither a token nor an nkey',
+    ['clients/grant-client', 'hasLimits({ quota: {}, expires_at: null, ...terms })', 'false'],
+    'refuses a token or an nkey for a client with limits',
   ),
   mutant(
     'token-after-limits',

@@ -38,10 +38,12 @@ interface ClientOptions extends SponsorOptions, TermOptions {
   readonly out?: string;
   readonly key?: string;
   readonly request?: string;
+  readonly withToken?: boolean;
+  readonly withNkey?: boolean;
 }
 
 type RequestOptions = Readonly<Record<'genesis' | 'key', string>>;
-type Action = (client: NamedClient, options: ClientOptions, output: Output) => Promise<Report>;
+type Action = (client: NamedClient, options: ClientOptions, output: Output, command: Command) => Promise<Report>;
 
 const commandsBelow =
   (parent: Command, session: Session) =>
@@ -50,7 +52,7 @@ const commandsBelow =
       .argument('<name>', "name of the client, or MEMBER/NAME in one organisation's swarm (default: the first member)")
       .action(
         session.action((text: string, options: ClientOptions, parsed: Command) =>
-          runForClient(text, parsed, session, (client) => action(client, options, session.output)),
+          runForClient(text, parsed, session, (client) => action(client, options, session.output, parsed)),
         ),
       );
 
@@ -61,10 +63,12 @@ export function registerClients(parent: Command, session: Session): void {
     command(
       'grant',
       grant,
-      "Admit a client's key, and write a context with which the client uses any member. Without --role, --quota and --expires, a party's client is a proposer, and also gets a token and an nkey for this party's services.",
+      "Admit a client, and write its client context: a directory with the client's key and the members' addresses. Signs with the member key. The default role is proposer.",
     ),
   )
-    .option('--out <dir>', "new directory for the client's files (default: its name)")
+    .option('--out <dir>', 'new directory for the client context (default: its name)')
+    .option('--with-token', "also issue a token for the party's member and guards, for callers that cannot sign")
+    .option('--with-nkey', "also issue an nkey for the party's NATS server")
     .option('--key <file>', 'existing private key to admit and copy (default: a new key)')
     .addOption(
       new Option('--request <file>', 'output of `concordat client request`, in place of a key').conflicts('key'),
@@ -82,13 +86,13 @@ export function registerClients(parent: Command, session: Session): void {
     command(
       'update',
       update,
-      "Change a client's role, quota or expiry, and keep the rest. A client that gets a limit loses its token and nkey. Needs a quorum.",
+      "Change a client's role, quota or expiry, and keep the rest. A client that gets a limit loses any token and nkey. Needs a quorum.",
     ),
   );
   command(
     'refresh',
     refresh,
-    "Write the current genesis, addresses and certificate authorities into a client's directory, and keep its credentials. A client that has only a token also gets an admitted key.",
+    'Write the current genesis, addresses and certificate authorities into a client context, and keep its key. A client that has only a token also gets an admitted key.',
   )
     .option('--out <dir>', "the client's directory, or a new one to copy over it (default: its name)")
     .option('--key <file>', 'for a client that has only a token: its signing key, to admit in place of a new key');
@@ -100,7 +104,7 @@ export function registerRevocations(party: Command, session: Session): void {
   command(
     'revoke',
     revoke,
-    "Reject a client's key, token and nkey from now on, and end its connections. An approver's other devices keep working.",
+    "Reject a client context or passkey from now on, with any token and nkey, and end its connections. Signs with the member key. An approver's other devices keep working.",
   );
   command(
     'free',
@@ -118,14 +122,20 @@ async function warnIfOpen(
   if (warning !== undefined) output.warning(warning);
 }
 
-async function grant(client: NamedClient, options: ClientOptions, output: Output): Promise<Report> {
+const dirFlag = (dir: string): string => (dir === '.' ? '' : ` --dir ${shellWord(dir)}`);
+
+async function grant(client: NamedClient, options: ClientOptions, output: Output, command: Command): Promise<Report> {
   const { sponsor, name, fullName } = client;
   const { out = name } = options;
   const limits = updateIn(options);
   const terms = limits && updatedTerms({ role: 'proposer', quota: {}, expires_at: null }, limits);
+  // Scripts that use the command's old name rely on a token and an nkey.
+  const isOldName = command.parent?.name() === 'party';
+  const issuesAll = isOldName && sponsor.folder !== undefined && terms === undefined;
+  const { withToken = issuesAll, withNkey = issuesAll } = options;
   const revoked = await revokedNamesake(sponsor, name);
   await announcePoolCut(sponsor, 'this admission', output);
-  const result = await grantClient(sponsor, { ...options, name, out, terms });
+  const result = await grantClient(sponsor, { ...options, name, out, terms, withToken, withNkey });
   if (revoked !== undefined)
     output.warning(
       `this is a new client, without the policies, tickets and data of the revoked ${fullName}. To continue that client with a new key, revoke this one, and run \`concordat client replace-key ${sponsor.party}/${revoked}\`.`,
@@ -141,8 +151,9 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
     ...(isDeferred && terms?.role === 'restricted'
       ? ['Its calls wait until the swarm has ordered the admission.']
       : []),
-    `Give the directory ${out} to the client. Its context is ${context}.`,
+    `Give the directory ${out} to the client. Its ${isOldName ? 'context' : 'client context'} is ${context}.`,
     ...(options.request === undefined ? [] : ['The client puts its private key into that directory, as key.json.']),
+    ...(isOldName ? [] : [`To end its access, run \`concordat party revoke ${fullName}${dirFlag(client.dir)}\`.`]),
   ];
   return { ...result, context, lines };
 }
@@ -205,7 +216,7 @@ async function revoke(
   _options: ClientOptions,
   output: Output,
 ): Promise<Report> {
-  const selector = dir === '.' ? '' : ` --dir ${shellWord(dir)}`;
+  const selector = dirFlag(dir);
   const result = await revokeClient(sponsor, name);
   for (const warning of await warningsAfter(sponsor, result)) output.warning(warning);
   const lines = [

@@ -114,7 +114,7 @@ function afterwards(
   options: ReplaceOptions,
 ): string {
   const refresh = commandLine('client', 'refresh', client.name, '--out', out, ...(dir === '.' ? [] : ['--dir', dir]));
-  const token = getsNewToken(sponsor, client) ? `run \`${refresh}\` for a new token and nkey, and ` : '';
+  const token = getsNewToken(sponsor, client) ? `run \`${refresh}\` for a new token or nkey, and ` : '';
   return `Once the change is applied, ${token}${handOver(sponsor, client, out, options)}`;
 }
 

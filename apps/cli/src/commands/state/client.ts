@@ -8,10 +8,10 @@ import {
   limitingHolder,
   QUOTA_NAMES,
 } from '@concordat/shared-state';
-import { EXIT, renderFields, renderTable, type ExitCode } from '@concordat/tooling';
+import { CliError, commandLine, EXIT, renderFields, renderTable, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { timeText } from '../../changes/change-text';
-import { CLIENT_FORMS, ClientArguments, unknownClient } from '../../clients/client-arguments';
+import { CLIENT_FORMS, ClientArguments, isFullName, unknownClient } from '../../clients/client-arguments';
 import { useText } from '../../clients/quota-text';
 import { roomFields } from '../../clients/room-text';
 import { type Session } from '../../session';
@@ -38,19 +38,38 @@ export function registerClient(client: Command, session: Session): void {
     .action(session.action((text: string, options: StateOptions) => show(text, options, session)));
   operatorOptions(client.command('revoke'))
     .description(
-      "Revoke any party's client permanently. Requires an operator's key. A party revokes its own clients alone, with `concordat party revoke`.",
+      "Revoke any party's client permanently. Requires an operator key. A party revokes its own clients alone, with `concordat party revoke`.",
     )
     .argument('<client>', CLIENT_FORMS)
-    .action(session.action((text: string, options: StateOptions) => revoke(text, options, session)));
+    .action(
+      session.action((text: string, options: StateOptions) =>
+        revoke(text, options, session).catch(adviseParty('revoke', text)),
+      ),
+    );
   operatorOptions(
     client
       .command('free')
       .option('--after <cursor>', 'continue at the position that `concordat operator change submit` printed'),
   )
-    .description("Remove what a revoked client holds, except tickets that may have run. Requires an operator's key.")
+    .description('Remove what a revoked client holds, except tickets that may have run. Requires an operator key.')
     .argument('<client>', CLIENT_FORMS)
-    .action(session.action((text: string, options: FreeOptions) => free(text, options, session)));
+    .action(
+      session.action((text: string, options: FreeOptions) =>
+        free(text, options, session).catch(adviseParty('free', text)),
+      ),
+    );
 }
+
+/** A user who has admitted a client needs neither an operator key nor approvals to remove it. */
+const adviseParty =
+  (verb: 'revoke' | 'free', client: string) =>
+  (thrown: unknown): never => {
+    const isName = isFullName(client) || isFullName(`party/${client}`);
+    if (!(thrown instanceof CliError) || thrown.exitCode === EXIT.done || thrown.exitCode === EXIT.absent) throw thrown;
+    const command = commandLine('party', verb, isName ? client : 'NAME');
+    const advice = `If you admitted this client, \`${command}\` needs only your member key.`;
+    throw new CliError(thrown.exitCode, thrown.code, `${thrown.message} ${advice}`, { cause: thrown.cause, details: thrown.details });
+  };
 
 /** Returns the status by this machine's clock. Call it after a read, which tells the client the current members. */
 const statusOf = (swarm: StateClient, client: AdmittedClient): ClientStatus =>
@@ -141,7 +160,7 @@ async function revoke(text: string, options: StateOptions, session: Session): Pr
     client,
     () =>
       `${fullName(client)} is revoked. \`concordat client free\` removes what it holds.\n` +
-      `If \`concordat client grant\` gave it a token and an nkey, \`concordat run\` at ${client.party} withdraws them within seconds, or when that member is back.`,
+      `If \`concordat client grant\` gave it a token or an nkey, \`concordat run\` at ${client.party} withdraws those within seconds, or when that member is back.`,
   );
   return EXIT.done;
 }

@@ -14,12 +14,14 @@ import {
 } from '@concordat/tooling';
 import { Files } from '../files';
 import { addressesAt } from '../party/party-context';
+import { type ClientRecord } from './client-store';
 import { writeMembers } from './member-addresses';
 import { type Sponsor } from './sponsor';
 
 /** How a client authenticates. */
-export interface AccessForm {
-  readonly hasToken: boolean;
+export interface AccessForm extends Pick<ClientRecord, 'only'> {
+  /** True if the client has a token or an nkey. */
+  readonly hasCredentials: boolean;
   /** True if the admitted key only proves access, and the client signs with another key. */
   readonly isAccessOnly: boolean;
 }
@@ -63,6 +65,7 @@ export class ClientDirectory {
     if (own.ca !== undefined) files.keep(ca, own.ca);
     const earlier = this.context();
     const id = swarmId(nativeHash, genesis);
+    const party = access.hasCredentials && folder !== undefined ? addressesAt(folder, folder.own().host) : undefined;
     const context: SwarmContext = {
       ...earlier,
       ...(access.isAccessOnly ? { accessKey: keyFile } : { key: earlier?.key ?? keyFile }),
@@ -71,9 +74,12 @@ export class ClientDirectory {
       pinEpoch: earlier?.swarmId === id ? earlier.pinEpoch : undefined,
       genesis: join(dir, 'genesis.json'),
       members: writeMembers(files, dir, members),
-      ...(access.hasToken && folder !== undefined
-        ? { ...addressesAt(folder, folder.own().host), ca, natsCa: ca, tokenFile, nkey }
-        : { servers: [], tokenFile: undefined, nats: undefined, nkey: undefined, natsCa: undefined }),
+      ...(party !== undefined && access.only !== 'nkey'
+        ? { servers: party.servers, ca, tokenFile }
+        : { servers: [], tokenFile: undefined }),
+      ...(party !== undefined && access.only !== 'token'
+        ? { nats: party.nats, nkey, natsCa: ca }
+        : { nats: undefined, nkey: undefined, natsCa: undefined }),
     };
     files.keep(context.genesis, genesisText(genesis));
     files.keep(this.contextFile, contextText(this.contextFile, context));

@@ -26,6 +26,8 @@ export interface ClientRecord {
   readonly admission: AdmitClient;
   /** True if the client signs with another key, and uses the admitted key only to prove access. */
   readonly access_only?: boolean;
+  /** Present if the party has issued only one of a token and an nkey. A new key gets the same. */
+  readonly only?: 'token' | 'nkey' | undefined;
   readonly revoked?: boolean;
   /** Present if the admission's key has replaced an earlier one: the client's id, and the revision of that change. */
   readonly replaced?: { readonly client_id: string; readonly revision: number };

@@ -51,7 +51,7 @@ const sponsor = (): Sponsor => ({
 const at = (...names: readonly string[]): string => join(root.path, ...names);
 const contextOf = (name: string): SwarmContext => readContextFile(at(name, 'context.json'));
 const grant = (name: string, more: Partial<Grant> = {}): Promise<ClientResult> =>
-  grantClient(sponsor(), { name, out: at(name), ...more });
+  grantClient(sponsor(), { name, out: at(name), withToken: !more.terms, withNkey: !more.terms, ...more });
 /** Returns the queued requests, without the admission of the party's own key. */
 const queued = (): unknown[] =>
   folder.clients
@@ -93,6 +93,18 @@ describe('a party that manages its clients', () => {
     expect([contextOf('payer').servers, filesThatName('payer')]).toEqual([[], []]);
   });
 
+  it('refuses a token or an nkey for a client with limits', async () => {
+    for (const limit of [
+      { role: 'restricted' },
+      { role: 'reader' },
+      { quota: { keys: 1 } },
+      { expires_at: 5 },
+    ] as const)
+      for (const extra of [{ withToken: true }, { withNkey: true }])
+        await expect(grant('payer', { terms: { role: 'proposer', ...limit }, ...extra })).rejects.toThrow('bypass');
+    expect([queued(), filesThatName('payer'), existsSync(at('payer'))]).toEqual([[], [], false]);
+  });
+
   it('also refreshes the authorities in a directory of release 0.4.0, to which saved contexts refer', async () => {
     await grant('payer');
     folder.files.write(at('payer', 'members', 'alpha.pem'), 'outdated');
@@ -112,6 +124,7 @@ describe('a party that manages its clients', () => {
   it('admits only clients with a token before protocol 4', async () => {
     clients.admit.mockRejectedValue(new StateError('CHANGE_REFUSED', 'requires protocol 4'));
     await expect(grant('payer', { terms: { role: 'reader' } })).rejects.toThrow('protocol 4');
+    await expect(grant('payer', { withToken: false })).rejects.toThrow('pass --with-token');
     expect((await grant('payer')).deferred).toContain('protocol 4');
   });
 
@@ -397,6 +410,28 @@ describe("a party that replaces a client's key", () => {
     expect(tokenEntries()).toContainEqual(expect.objectContaining({ name: 'payer', client: client.key_id }));
     expect(contextOf(NEW).nkey).toBe(at(NEW, 'nats.nk'));
     expect(await withdraw(client)).toEqual([]);
+  });
+
+  it.each([
+    [false, false, []],
+    [true, false, ['tokens.json']],
+    [false, true, ['party.json', 'broker/nats-server.conf']],
+  ])('issues only what the grant asked for (token: %s, nkey: %s)', async (withToken, withNkey, files) => {
+    const issued = (out: string): unknown => [
+      'tokenFile' in contextOf(out),
+      'nkey' in contextOf(out),
+      filesThatName('agent'),
+    ];
+    await grant('agent', { withToken, withNkey });
+    expect(issued('agent')).toEqual([withToken, withNkey, files]);
+    clients.get.mockResolvedValue(executed('agent'));
+    const client = applied(await prepare('next', undefined, 'agent'), executed('agent'));
+    await withdraw(client);
+    expect(filesThatName('agent')).toEqual([]);
+    await refreshClient(sponsor(), { name: 'agent', out: at('next') });
+    expect(issued('next')).toEqual([withToken, withNkey, files]);
+    await withdraw({ ...client, state: 'revoked' });
+    expect(filesThatName('agent')).toEqual([]);
   });
 
   it('keeps the new credentials while its member still has the revoked key', async () => {

@@ -8,6 +8,7 @@ import { grantCredentials, hasCredentials } from '../party/credentials';
 import { ADMIN } from '../party/party-folder';
 import { checkTokenRoom } from '../party/tokens';
 import { checkName, type ClientTerms, firstAdmission, idOf, readAdmissionRequest, requestAdmission } from './admission';
+import { hasLimits } from './change-client';
 import { type AccessForm, ClientDirectory } from './client-directory';
 import { clientIdIn, type ClientRecord } from './client-store';
 import { isProvisionedDir } from './open-sponsor';
@@ -20,8 +21,10 @@ import { isUndecided, needsUpgrade } from './swarm-access';
 export interface Grant {
   readonly name: string;
   readonly out: string;
-  /** Without terms, a party's client is a proposer with a token and an nkey. Those would bypass any terms. */
+  /** Default: a proposer without limits. */
   readonly terms?: ClientTerms | undefined;
+  readonly withToken?: boolean;
+  readonly withNkey?: boolean;
   /** The file of an existing private key. */
   readonly key?: string | undefined;
   /** The file that `concordat client request` printed. */
@@ -42,6 +45,7 @@ export async function admit(
     swarm_id: swarmId(nativeHash, genesis),
     admission,
     access_only: how.isAccessOnly,
+    only: how.only,
     ...(replaced && { replaced }),
   };
   const id = clientIdIn(record);
@@ -54,7 +58,8 @@ export async function admit(
     await order(sponsor, admission);
     return { id };
   } catch (thrown) {
-    if (canWait(sponsor, thrown) && (how.hasToken || !needsUpgrade(thrown))) return { id, deferred: messageOf(thrown) };
+    const hasToken = how.hasCredentials && how.only !== 'nkey';
+    if (canWait(sponsor, thrown) && (hasToken || !needsUpgrade(thrown))) return { id, deferred: messageOf(thrown) };
     store?.discard(id, 'admit_client');
     store?.save(admission.name, earlier);
     throw thrown;
@@ -70,6 +75,26 @@ function checkGrant({ store, folder }: Sponsor, { name, out }: Grant): void {
     );
   if (isProvisionedDir(dirname(out)))
     throw usageError(`\`concordat setup provision\` would take ${out} for a member's directory: choose another --out.`);
+}
+
+/** Throws a CliError if the grant asks for a token or an nkey that the client cannot have. */
+function accessFormOf(
+  { folder }: Sponsor,
+  { terms = PROPOSER, withToken = false, withNkey = false }: Grant,
+): AccessForm {
+  if (!withToken && !withNkey) return { hasCredentials: false, isAccessOnly: false };
+  const asked = withToken ? 'token' : 'nkey';
+  const flags = withToken && withNkey ? '--with-token and --with-nkey' : `--with-${asked}`;
+  if (folder === undefined)
+    throw usageError(
+      `only a party issues a token or an nkey with a grant: remove ${flags}, because the client context works without them. In other swarms, tokens are listed in API_TOKENS_FILE, and \`concordat setup provision --client NAME\` creates an nkey.`,
+    );
+  if (hasLimits({ quota: {}, expires_at: null, ...terms }))
+    throw usageError(
+      `a token or an nkey would let the client bypass its --role, --quota or --expires: remove ${flags}, or those limits.`,
+    );
+  if (withToken) checkTokenRoom(folder);
+  return { hasCredentials: true, isAccessOnly: false, only: withToken && withNkey ? undefined : asked };
 }
 
 /** The swarm would refuse a key that it knows. Without a quorum, that refusal would come after the command has ended. */
@@ -110,12 +135,10 @@ export async function grantClient(sponsor: Sponsor, grant: Grant): Promise<Clien
   const { party, genesis, folder } = sponsor;
   const { name, out, terms } = grant;
   checkGrant(sponsor, grant);
-  const hasToken = folder !== undefined && terms === undefined;
-  if (hasToken) checkTokenRoom(folder);
+  const how = accessFormOf(sponsor, grant);
   const directory = new ClientDirectory(out);
   // An existing directory could contain credentials that were revoked.
   if (existsSync(out) || !directory.files.folder(out)) throw usageError(`${out} already exists: choose another --out.`);
-  const how = { hasToken, isAccessOnly: false };
   const ownRequest = (key: StoredKey) => ({ ...requestAdmission(genesis, party, name, key), clientId: key.clientId });
   let result: ClientResult;
   let keyId: string;
@@ -134,6 +157,8 @@ export async function grantClient(sponsor: Sponsor, grant: Grant): Promise<Clien
       : admitExisting(sponsor, admission, how, request.clientId));
   } catch (thrown) {
     rmSync(out, { recursive: true, force: true });
+    if (needsUpgrade(thrown) && folder !== undefined && terms === undefined)
+      throw new CliError(EXIT.no, 'CHANGE_REFUSED', `${messageOf(thrown)}. Until the upgrade, pass --with-token.`);
     if (!isUndecided(thrown) || needsUpgrade(thrown)) throw thrown;
     throw new CliError(
       EXIT.unreachable,
@@ -141,6 +166,6 @@ export async function grantClient(sponsor: Sponsor, grant: Grant): Promise<Clien
       `the swarm did not confirm the admission: check that a quorum runs, and select a context or pass --member if the members have other addresses. If the name is then taken, revoke it first. The cause: ${messageOf(thrown)}`,
     );
   }
-  if (hasToken) grantCredentials(folder, name, keyId, directory);
+  if (folder !== undefined && how.hasCredentials) grantCredentials(folder, name, keyId, directory, how.only);
   return result;
 }

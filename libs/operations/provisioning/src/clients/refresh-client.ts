@@ -60,11 +60,11 @@ async function currentRecord(
 function renewCredentials({ folder }: Sponsor, record: ClientRecord | undefined, directory: ClientDirectory): void {
   if (folder === undefined || record?.needs_token !== true || record.replaced === undefined) return;
   const { needs_token: _, ...settled } = record;
-  const { admission } = record;
+  const { admission, only } = record;
   if (!hasLimits({ quota: {}, expires_at: null, ...admission })) {
-    checkTokenRoom(folder);
+    if (only !== 'nkey') checkTokenRoom(folder);
     for (const file of [directory.tokenFile, directory.nkeyFile]) rmSync(file, { force: true });
-    grantCredentials(folder, admission.name, idOf(admission), directory);
+    grantCredentials(folder, admission.name, idOf(admission), directory, only);
   }
   folder.clients.save(admission.name, settled);
 }
@@ -79,7 +79,8 @@ async function checkRefresh(sponsor: Sponsor, name: string, directory: ClientDir
   // An inherited client has no record, and no token. A mistyped name must not remove the token from a context.
   const context = directory.context();
   const isInherited =
-    context?.swarmId === swarmId(nativeHash, genesis) && (folder === undefined || context.tokenFile === undefined);
+    context?.swarmId === swarmId(nativeHash, genesis) &&
+    (folder === undefined || (context.tokenFile ?? context.nkey) === undefined);
   const isKnown = record === undefined ? hasCredentials(folder, name) || isInherited : record.revoked !== true;
   if (isKnown && store === undefined) await checkNotRevoked(sponsor, name);
   const needsLookup = !isKnown && record === undefined && folder === undefined;
@@ -111,14 +112,14 @@ export async function refreshClient(
   if (record === undefined) await checkNoPasskey(sponsor, name);
   await checkRefresh(sponsor, name, directory);
   renewCredentials(sponsor, record, directory);
-  const hasToken = hasCredentials(folder, name);
-  const hasOnlyToken = record === undefined && hasToken;
+  const isIssued = hasCredentials(folder, name);
+  const hasOnlyToken = record === undefined && isIssued;
   if (grant.key !== undefined && !hasOnlyToken) throw usageError(`${party}/${name} already has a key: remove --key.`);
   // Policies and namespaces name the key with which the client has signed so far, so a new key must not replace it.
   const isAccessOnly = hasOnlyToken
     ? grant.key === undefined
     : (record?.access_only ?? directory.context()?.accessKey !== undefined);
-  const how = { hasToken, isAccessOnly };
+  const how = { hasCredentials: isIssued, only: record?.only, isAccessOnly };
   let result: ClientResult = { id: record && clientIdIn(record) };
   let keyId = record && idOf(record.admission);
   if (hasOnlyToken || (record !== undefined && record.swarm_id !== swarmId(nativeHash, genesis))) {
@@ -131,7 +132,7 @@ export async function refreshClient(
     const admission = firstAdmission(request, record?.admission ?? PROPOSER);
     result = await admit(sponsor, admission, how, key.clientId === undefined ? {} : record);
   }
-  if (folder !== undefined && hasToken) bindToken(folder, name, keyId);
+  if (folder !== undefined && isIssued) bindToken(folder, name, keyId);
   directory.describe(sponsor, how);
   return result;
 }

@@ -72,7 +72,7 @@ export function prepareReplacement(
     directory.files.adopt(directory.keyFile);
   }
   if (directory.context()?.swarmId !== swarmId(nativeHash, genesis))
-    directory.describe(sponsor, { hasToken: false, isAccessOnly: false });
+    directory.describe(sponsor, { hasCredentials: false, isAccessOnly: false });
   // The swarm has executed these. A member that was down would order them again, and so revoke the new key.
   store?.discard(client.id, 'revoke_client');
   store?.discard(client.id, 'admit_client');

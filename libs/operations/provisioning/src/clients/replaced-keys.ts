@@ -53,7 +53,7 @@ export function followReplacement(
     admission: { op: 'admit_client', party, name, key, ...terms, if_revision: revision },
     ...replacementOf(client),
     ...(state !== 'admitted' && { revoked: true }),
-    ...(isSame && needsToken === true && { needs_token: true }),
+    ...(isSame && needsToken === true && { needs_token: true, only: record.only }),
   });
 }
 

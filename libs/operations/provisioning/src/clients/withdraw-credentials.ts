@@ -1,7 +1,9 @@
+import { isId } from '@concordat/protocol';
 import { type AdmittedClient } from '@concordat/shared-state';
 import { revokeCredentials } from '../party/credentials';
 import { PartyFolder } from '../party/party-folder';
 import { changeParty, confirmMember } from '../party/running-party';
+import { tokensOf } from '../party/tokens';
 import { hasLimits } from './change-client';
 import { clientIdIn, type ClientRecord } from './client-store';
 import { endCredentials, followReplacement, isBehind, isReplaced } from './replaced-keys';
@@ -9,9 +11,16 @@ import { endCredentials, followReplacement, isBehind, isReplaced } from './repla
 /** Returns the clients with these ids that the party's own member knows. */
 export type ClientLookup = (folder: PartyFolder, ids: readonly string[]) => Promise<readonly AdmittedClient[]>;
 
-/** Returns the records of the clients that have a token and an nkey, by client id. */
-function holdersIn({ settings, clients }: PartyFolder): Map<string, ClientRecord> {
-  const records = Object.keys(settings.clients).flatMap((name) => clients.record(name) ?? []);
+/** Returns the records of the clients that have a token or an nkey from their grant, by client id. */
+function holdersIn(folder: PartyFolder): Map<string, ClientRecord> {
+  const recordsOf = (names: readonly string[]): ClientRecord[] =>
+    names.flatMap((name) => folder.clients.record(name) ?? []);
+  const tokenNames = tokensOf(folder).map(({ name }) => name);
+  const records = [
+    ...recordsOf(Object.keys(folder.settings.clients)),
+    // The administrator may have added the other tokens by hand.
+    ...recordsOf(tokenNames.filter(isId)).filter(({ only }) => only === 'token'),
+  ];
   return new Map(records.map((record) => [clientIdIn(record), record]));
 }
 

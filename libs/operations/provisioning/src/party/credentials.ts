@@ -8,15 +8,17 @@ import { grantToken, hasToken, revokeToken, tokenIn } from './tokens';
 export const hasCredentials = (folder: PartyFolder | undefined, name: string): boolean =>
   folder !== undefined && name !== ADMIN && (Object.hasOwn(folder.settings.clients, name) || hasToken(folder, name));
 
-/** Creates a token and an nkey for the admitted client with the id `client`. Throws a CliError on failure. */
+/** Creates a token and an nkey, or `only` one, for the client with the id `client`. Throws a CliError on failure. */
 export function grantCredentials(
   folder: PartyFolder,
   name: string,
   client: string | undefined,
   { files, tokenFile, nkeyFile }: { readonly files: Files; readonly tokenFile: string; readonly nkeyFile: string },
+  only?: 'token' | 'nkey',
 ): void {
   const { settings } = folder;
-  grantToken(folder, { name, role: 'proposer', client }, tokenIn(files, tokenFile));
+  if (only !== 'nkey') grantToken(folder, { name, role: 'proposer', client }, tokenIn(files, tokenFile));
+  if (only === 'token') return;
   folder.save({ ...settings, clients: { ...settings.clients, [name]: nkeyIn(files, nkeyFile) } });
   configureBroker(folder);
 }

@@ -16,7 +16,7 @@ export function tokensIn(file: string): z.output<typeof tokenList> {
   return existsSync(file) ? parsed(tokenList, readJson(file, 'token list'), file) : [];
 }
 
-const tokensOf = (folder: PartyFolder): z.output<typeof tokenList> => tokensIn(folder.path('tokens.json'));
+export const tokensOf = (folder: PartyFolder): z.output<typeof tokenList> => tokensIn(folder.path('tokens.json'));
 
 /** Returns true if the party accepts a token with this name, which its administrator may have added by hand. */
 export const hasToken = (folder: PartyFolder, name: string): boolean =>
@@ -26,7 +26,7 @@ export const hasToken = (folder: PartyFolder, name: string): boolean =>
 export function checkTokenRoom(folder: PartyFolder): void {
   if (tokensOf(folder).length >= TOKENS_MAX)
     throw usageError(
-      `${folder.name} has the maximum of ${TOKENS_MAX} tokens: remove one with \`concordat party revoke\`, or pass --role to admit a client without a token.`,
+      `${folder.name} has the maximum of ${TOKENS_MAX} tokens: remove one with \`concordat party revoke\`, or run \`concordat client grant\` without --with-token.`,
     );
 }
 
