@@ -208,6 +208,40 @@ describe('the clients of one party', () => {
   });
 });
 
+describe('`client grant` at a party', () => {
+  let party: Party;
+  beforeAll(async () => {
+    party = await create('acme');
+    await party.run(FOUND);
+    party.start('concordat run');
+    await ready(party);
+  });
+  afterAll(stopAll);
+
+  it('issues no token and no nkey, and the commands that need one say how to get it', async () => {
+    await party.run('concordat client grant agent', use('agent'), 'concordat decide 1 --context ./agent');
+    expect(await party.run('ls agent')).not.toMatch(/token|nats/);
+    await expect(party.run('concordat audit log tail --context ./agent')).rejects.toThrow('--with-token');
+    await expect(party.run('concordat lab req any --context ./agent')).rejects.toThrow('--with-nkey');
+  });
+
+  it('issues each of them on request', async () => {
+    await party.run('concordat client grant web --with-token', 'concordat client grant bus --with-nkey');
+    expect(await put(party, 'web')).toBe('ok');
+    expect(await party.run('concordat lab req bft.prod.api.health --context ./bus')).toContain('acme');
+  });
+
+  it('can be undone with `client revoke`, which releases the name or names the command that works', async () => {
+    await party.run('concordat client grant brief');
+    await expect(party.run('concordat client revoke brief')).rejects.toThrow('`concordat party revoke brief`');
+    await expect(party.run('concordat client revoke brief --dir .')).rejects.toThrow('`concordat party revoke`');
+    await expect(party.run('concordat client grant brief --out again')).rejects.toThrow('already has access');
+    await party.run('concordat client revoke acme/brief --context .');
+    expect(await party.run('concordat party show')).not.toContain('brief');
+    await party.run('concordat client grant brief --out again', use('again'));
+  });
+});
+
 describe('the clients of a swarm that `concordat up` runs', () => {
   afterAll(stopAll);
 

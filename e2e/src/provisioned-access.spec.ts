@@ -80,6 +80,22 @@ describe('an operator who reaches a provisioned swarm only through a context', (
     expect(JSON.stringify(await party('revoke payer --dir second'))).toContain('is not one of the swarm in second');
   });
 
+  it('cannot ask for a token with a grant', async () => {
+    const refusal = await concordat(
+      'client',
+      'grant',
+      'web',
+      '--with-token',
+      `--member=node-0=${inside}`,
+      '--context=forwarded',
+    );
+    expect(JSON.stringify(refusal)).toContain('only a party issues a token');
+  });
+
+  it.each(['client revoke node-0/other', 'guard dismiss orchestrator'])('runs `%s` as the operator', async (line) => {
+    expect(await concordat(...line.split(' '), '--context=forwarded')).toMatchObject({ exitCode: 0 });
+  });
+
   it('revokes the client', async () => {
     expect(await party('revoke payer')).toMatchObject({ exitCode: 0 });
     expect(JSON.stringify(await party('refresh payer --out again'))).toContain('no record of an active client');

@@ -61,13 +61,18 @@ export class ContextTarget extends Target {
   }
 
   override address(service: Service): string {
-    const { name } = this.context;
+    const { name, nkey, tokenFile } = this.context;
     if (service === 'member') this.checkBestMember();
     const [url] = this.urlsOf(service);
     if (url !== undefined) return url;
     const option = service === 'memory-logger' ? '--memory-logger' : OPTION_OF[service];
     const add = commandLine('context', 'add', 'NAME', '--from', name, option, 'URL');
-    throw usageError(`the context ${name} has no ${service} address: create one that has it with \`${add}\`.`);
+    const [credential, file] = service === 'broker' ? ['nkey', nkey] : ['token', tokenFile];
+    const advice =
+      service === 'member' || service === 'orchestrator' || file !== undefined
+        ? ''
+        : ` It also has no ${credential}, which a party's ${service} requires: use the party's own context, or one from \`concordat client grant NAME --with-${credential}\`.`;
+    throw usageError(`the context ${name} has no ${service} address: create one that has it with \`${add}\`.${advice}`);
   }
 
   override urlsOf(service: Service): readonly string[] {

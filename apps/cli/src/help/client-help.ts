@@ -6,10 +6,11 @@ export const CLIENT_HELP: CommandHelp = {
   subcommands: {
     'Admit and change your own clients': {
       grant: {
-        summary: 'Admit a client',
+        summary: 'Admit a client, and write its client context',
         examples: {
-          'Create the credentials of an agent.': 'concordat client grant planner --out planner',
+          'Create the client context of an agent.': 'concordat client grant planner',
           'Admit an agent that sees only its own data.': 'concordat client grant payer --role restricted --expires 30d',
+          'As a party, admit a script that uses curl.': 'concordat client grant report --with-token',
         },
       },
       request: {
@@ -24,7 +25,7 @@ export const CLIENT_HELP: CommandHelp = {
         examples: { 'Limit the leases of an agent.': 'concordat client update payer --quota leases=100' },
       },
       refresh: {
-        summary: "Update the addresses in a client's directory",
+        summary: 'Update the addresses in a client context',
         examples: { 'Let an agent use a new party.': 'concordat client refresh planner --out planner' },
       },
       'replace-key': {

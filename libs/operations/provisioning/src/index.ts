@@ -13,7 +13,7 @@ export { isSignedReplacement, signRequest } from './clients/admission';
 export { freeClient, revokeClient, updateClient, updatedTerms, type ClientUpdate } from './clients/change-client';
 export { openAccessWarning, poolCut, poolWarning } from './clients/client-warnings';
 export { followRevocations } from './clients/follow-revocations';
-export { grantClient, revokedNamesake } from './clients/grant-client';
+export { grantClient, releaseName } from './clients/grant-client';
 export { refreshClient } from './clients/refresh-client';
 export { clientToReplace, finishReplacement, getsNewToken, prepareReplacement } from './clients/replace-key';
 export { clientIdIn } from './clients/client-store';

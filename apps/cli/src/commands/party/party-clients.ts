@@ -10,7 +10,7 @@ import {
   poolWarning,
   refreshClient,
   revokeClient,
-  revokedNamesake,
+  releaseName,
   signRequest,
   type Sponsor,
   updateClient,
@@ -133,7 +133,7 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
   const isOldName = command.parent?.name() === 'party';
   const issuesAll = isOldName && sponsor.folder !== undefined && terms === undefined;
   const { withToken = issuesAll, withNkey = issuesAll } = options;
-  const revoked = await revokedNamesake(sponsor, name);
+  const revoked = await releaseName(sponsor, name);
   await announcePoolCut(sponsor, 'this admission', output);
   const result = await grantClient(sponsor, { ...options, name, out, terms, withToken, withNkey });
   if (revoked !== undefined)

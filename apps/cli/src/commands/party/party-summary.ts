@@ -41,7 +41,8 @@ export function summaryOf(folder: PartyFolder, view: readonly AdmittedClient[] =
   const admin = genesis && adminName(genesis);
   const records = folder.clients.records();
   const names = new Map(records.map((record) => [clientIdIn(record), record.admission.name]));
-  const active = records.filter(({ revoked }) => revoked !== true);
+  const revokedKeys = new Set(view.filter(({ state }) => state !== 'admitted').map(({ key }) => key));
+  const active = records.filter(({ revoked, admission }) => revoked !== true && !revokedKeys.has(admission.key));
   const recordedKeys = new Set(records.map(({ admission }) => admission.key));
   const clients = new Set([
     ...Object.keys(folder.settings.clients),

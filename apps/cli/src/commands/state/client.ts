@@ -37,6 +37,7 @@ export function registerClient(client: Command, session: Session): void {
     .argument('[client]', CLIENT_FORMS, 'me')
     .action(session.action((text: string, options: StateOptions) => show(text, options, session)));
   operatorOptions(client.command('revoke'))
+    .showHelpAfterError('To revoke a client that you admitted, use `concordat party revoke`, which takes --dir.')
     .description(
       "Revoke any party's client permanently. Requires an operator key. A party revokes its own clients alone, with `concordat party revoke`.",
     )
@@ -68,7 +69,10 @@ const adviseParty =
     if (!(thrown instanceof CliError) || thrown.exitCode === EXIT.done || thrown.exitCode === EXIT.absent) throw thrown;
     const command = commandLine('party', verb, isName ? client : 'NAME');
     const advice = `If you admitted this client, \`${command}\` needs only your member key.`;
-    throw new CliError(thrown.exitCode, thrown.code, `${thrown.message} ${advice}`, { cause: thrown.cause, details: thrown.details });
+    throw new CliError(thrown.exitCode, thrown.code, `${thrown.message} ${advice}`, {
+      cause: thrown.cause,
+      details: thrown.details,
+    });
   };
 
 /** Returns the status by this machine's clock. Call it after a read, which tells the client the current members. */

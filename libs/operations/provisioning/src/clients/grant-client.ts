@@ -4,6 +4,7 @@ import { nativeHash, type StoredKey } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
 import { type AdmitClient } from '@concordat/shared-state';
 import { CliError, EXIT, messageOf, usageError } from '@concordat/tooling';
+import { isAdmin } from '../party/admin-client';
 import { grantCredentials, hasCredentials } from '../party/credentials';
 import { ADMIN } from '../party/party-folder';
 import { checkTokenRoom } from '../party/tokens';
@@ -121,8 +122,18 @@ async function admitExisting(
   return admit(sponsor, { ...admission, if_revision: known.revision }, how, replacementOf(known));
 }
 
-/** Returns the id of the revoked client that has this name, if its party could still give it a new key. */
-export async function revokedNamesake({ party, store, swarm }: Sponsor, name: string): Promise<string | undefined> {
+/** Records a revocation by the operators. `concordat run` does that only for clients with a token or an nkey. */
+async function followRevocation({ store, folder, swarm }: Sponsor, name: string): Promise<void> {
+  const record = store?.record(checkName(name));
+  if (record === undefined || record.revoked === true || hasCredentials(folder, name) || isAdmin(folder, name)) return;
+  const client = await swarm.call((clients, limits) => clients.get(clientIdIn(record), limits)).catch(() => null);
+  if (client !== null && client.state !== 'admitted') store?.save(name, { ...record, revoked: true });
+}
+
+/** Makes a revoked client's name available. Returns that client's id, if its party could still give it a new key. */
+export async function releaseName(sponsor: Sponsor, name: string): Promise<string | undefined> {
+  const { party, store, swarm } = sponsor;
+  await followRevocation(sponsor, name);
   // A grant must not wait for a quorum twice, so a party asks only if it has revoked the name.
   if (store !== undefined && store.record(checkName(name))?.revoked !== true) return undefined;
   const fullName = `${party}/${checkName(name)}`;
