@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { openSwarmState } from '@concordat/local-swarm';
-import { configureGuard, GUARD_SETTINGS } from '@concordat/service';
+import { COMMON_DEFAULTS, configureGuard, GUARD_SETTINGS } from '@concordat/service';
 import { EXIT, makeKey } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run, type Captured } from '../../testing/captured';
 
-const ADDRESSES = { NATS_URL: 'nats://127.0.0.1:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
+const ADDRESSES = { ...COMMON_DEFAULTS, NATS_URL: 'nats://127.0.0.1:4222', HTTP_PORT: '0' };
 
 describe('`concordat guard appoint` (an operator authorizes a monitoring service)', () => {
   const folder = temporaryFolder();

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { checkBrokerIdentity } from '@concordat/nats';
-import { configureGuard, GUARD_SETTINGS, openBroker, type SettingProblem } from '@concordat/service';
+import { COMMON_DEFAULTS, configureGuard, GUARD_SETTINGS, openBroker, type SettingProblem } from '@concordat/service';
 import { EXIT, genesisText, makeKey, readGenesisFile } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
@@ -103,7 +103,7 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
 
   it('writes credentials that a monitoring service can load, and TLS certificates for its host names', () => {
     const own = join(temporary.path, 'all', 'orchestrator');
-    const addresses = { NATS_URL: 'tls://broker:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
+    const addresses = { ...COMMON_DEFAULTS, NATS_URL: 'tls://broker:4222', HTTP_PORT: '0' };
     const env = {
       GENESIS_FILE: join(own, 'genesis.json'),
       KEY_FILE: join(own, 'key.json'),
@@ -150,7 +150,7 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
       KEY_FILE: own('key.json'),
       APPOINTMENT_FILE: own('appointment.json'),
     };
-    const addresses = { NATS_URL: 'tls://broker:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
+    const addresses = { ...COMMON_DEFAULTS, NATS_URL: 'tls://broker:4222', HTTP_PORT: '0' };
     expect(configureGuard(GUARD_SETTINGS, addresses, env, 'orchestrator').identity.appointment).toBeUndefined();
   });
 

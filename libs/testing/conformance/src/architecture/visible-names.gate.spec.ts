@@ -8,7 +8,7 @@ const TEXT_FILE = /\.(md|tsx?|[cm]js|py|ya?ml|json|txt|tpl|html|service)$/;
 const EXEMPT = /\.spec\.ts$|\/(tests\/|node_modules\/|\.)|\/(older-releases\.md|provision\.yaml)$/;
 /** The heading from which a page is about the past. */
 const PAST = /^## (?:\[\d|Old names)/m;
-const END = '(?![\\w/-])';
+const END = '(?![\\w/-]|\\.\\w)';
 
 /** Old names that a file needs, because it implements them or describes a difference. */
 const ALLOWED = [
