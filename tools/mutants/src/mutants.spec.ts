@@ -12,8 +12,9 @@ const SECTIONS = ['1', '2', '3', '4', '5', '6', '7', '8', '9', '10', '11', '12']
 /**
  * The specification sections that simulated runs rarely test: signatures, evidence, portable certificates, guards'
  * notes, snapshot files and successions, the API and the broker, stored keys, tickets, operators' changes and clients.
+ * The assertions of 6.6 fail only after another bug.
  */
-const BESIDE_SCHEDULES = ['0', '7.11', '7.12', '7.13', '8', '9', '12', '13', '14', '15', '16', '17', '18', '19'];
+const BESIDE_SCHEDULES = ['0', '6.6', '7.11', '7.12', '7.13', '8', '9', '12', '13', '14', '15', '16', '17', '18', '19'];
 
 describe('a source patch', () => {
   const patch = { file: 'a.ts', find: 'one', replace: 'two' };

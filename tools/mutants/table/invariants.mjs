@@ -43,7 +43,7 @@ export const unasserted = (...names) =>
 /** One mutant for each assertion of Spec §6.6. @type {readonly Mutant[]} */
 export const INVARIANTS = Object.entries(RULES).map(([name, rule]) => ({
   name: `${name}-not-asserted`,
-  section: '6',
+  section: '6.6',
   rule: `A member asserts that ${rule}.`,
   patches: [unasserted(/** @type {keyof typeof RULES} */ (name))],
   killers: [test(name in OF_HOST ? 'host/stable' : 'consensus/invariants', `halts, because ${rule}`)],
