@@ -5,7 +5,7 @@ import { isBlsSignature, nativeHash, MessageVerifiers, verifierPrimitives } from
 import { accusedStatement, type Evidence, evaluateProof, type EvidenceBasis } from '@concordat/evidence';
 import { announce, type Bus } from '@concordat/nats';
 import { type Digest, type Epochs, type Genesis, subjectsOf, swarmId } from '@concordat/protocol';
-import { type EvidenceSource, LongWork, type ServiceHealth } from '@concordat/service';
+import { type EvidenceSource, LongWork, type ServiceHealth, type ServiceLogger } from '@concordat/service';
 import { type BallotCheckOptions, checkBallotRecord, checkVote, type VoteInQuestion } from './checks/ballot-check';
 import { checkCertificate } from './checks/certificate-check';
 import { checkEvidence } from './checks/evidence-check';
@@ -18,12 +18,6 @@ import { BusWatch } from './watch/bus-watch';
 import { Proofs } from './watch/proofs';
 import { type ProofFolder } from './watch/proof-folder';
 
-/** The logging methods that the validator needs. A pino logger satisfies this interface. */
-interface ValidatorLogger {
-  info(fields: Readonly<Record<string, unknown>>, message: string): void;
-  warn(fields: Readonly<Record<string, unknown>>, message: string): void;
-}
-
 /** The dependencies of a Validator. The caller owns them and must close them. */
 export interface ValidatorOptions {
   readonly genesis: Genesis;
@@ -31,7 +25,7 @@ export interface ValidatorOptions {
   readonly bus: Bus;
   readonly folder: Pick<ProofFolder, 'read' | 'save' | 'drop'>;
   readonly metrics: ValidatorMetrics;
-  readonly logger: ValidatorLogger;
+  readonly logger: Pick<ServiceLogger, 'info' | 'warn'>;
 }
 
 /**

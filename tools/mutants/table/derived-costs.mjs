@@ -98,7 +98,9 @@ export const DERIVED_COSTS = [
     name: 'cost-unverified-upload',
     section: '15',
     rule: 'The amount comes from the arguments that the digest covers.',
-    patches: [patch(LARGE, 'this.verify(action, concatBytes(...found.parts))', 'textOf(concatBytes(...found.parts))')],
+    patches: [
+      patch(LARGE, 'this.verify(action, concatBytes(...found.parts))', 'utf8Text(concatBytes(...found.parts))'),
+    ],
     killers: [test(DERIVED, 'is not taken from parts that differ from the digest')],
   },
   {

@@ -109,7 +109,7 @@ const OWN = [
   [
     'see-all-tickets',
     'A restricted client sees only its tickets.',
-    [SCOPE, 'return mayAct;', 'return true;'],
+    [SCOPE, 'return getOrInsert(this.duties, terms, () => this.mayActOn(ticket));', 'return true;'],
     'client-scope',
   ],
   [

@@ -1,6 +1,6 @@
 import { EPOCH_AGE_MAX, httpAddress } from '@concordat/client/internal';
 import { brokerAddresses } from '@concordat/nats';
-import { isId, JsonText, parseProposalId } from '@concordat/protocol';
+import { fromBase64Url, isId, JsonText, parseProposalId } from '@concordat/protocol';
 import { InvalidArgumentError, Option } from 'commander';
 
 /** Returns a parser for an integer option from `min` to `max`. */
@@ -90,3 +90,11 @@ export function hostName(text: string): string {
 
 /** Collects the values of a flag that can be repeated. */
 export const repeated = (text: string, earlier: readonly string[] = []): readonly string[] => [...earlier, text];
+
+export function publicKeyArgument(text: string): Uint8Array {
+  try {
+    return fromBase64Url(text);
+  } catch {
+    throw new InvalidArgumentError('The public key must be base64url.');
+  }
+}

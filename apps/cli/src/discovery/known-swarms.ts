@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } fr
 import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { isUp, readAddresses, type Addresses } from '@concordat/local-swarm';
-import { swarmId } from '@concordat/protocol';
+import { swarmId, unlessThrown } from '@concordat/protocol';
 import {
   isSamePath,
   readGenesisFile,
@@ -40,17 +40,9 @@ interface Entry {
 
 const ENTRIES = 'swarms';
 
-/** Returns the result of `work`, or undefined if it throws. One unreadable swarm must not hide the other swarms. */
-function attempt<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
-}
-
+// Errors are ignored below, because one unreadable swarm must not hide the other swarms.
 const pathsIn = (folder: string): string[] =>
-  (attempt(() => readdirSync(folder)) ?? []).map((name) => join(folder, name));
+  (unlessThrown(() => readdirSync(folder)) ?? []).map((name) => join(folder, name));
 
 function readEntry(file: string): Entry | undefined {
   const { folder, started_in: from } = JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, unknown>>;
@@ -58,7 +50,7 @@ function readEntry(file: string): Entry | undefined {
 }
 
 const entriesIn = (cache: string): Entry[] =>
-  pathsIn(join(cache, ENTRIES)).flatMap((file) => attempt(() => readEntry(file)) ?? []);
+  pathsIn(join(cache, ENTRIES)).flatMap((file) => unlessThrown(() => readEntry(file)) ?? []);
 
 /**
  * Records a swarm's directory in the user's cache, and removes the records of deleted directories. Without a cache, a
@@ -67,7 +59,7 @@ const entriesIn = (cache: string): Entry[] =>
 export function rememberSwarm(path: string, env: Surroundings['env']): void {
   const cache = writableUserCache(env);
   if (cache === undefined) return;
-  attempt(() => {
+  unlessThrown(() => {
     for (const old of entriesIn(cache)) if (!existsSync(old.folder)) rmSync(old.file, { force: true });
     const folder = realPath(path);
     mkdirSync(join(cache, ENTRIES), { recursive: true, mode: 0o700 });
@@ -81,7 +73,7 @@ export function rememberSwarm(path: string, env: Surroundings['env']): void {
  * they can be read only once and the command needs the content.
  */
 export const identityIn = (file: string): Pick<KnownSwarm, 'name' | 'id'> | undefined =>
-  attempt(() => {
+  unlessThrown(() => {
     if (!statSync(file).isFile()) return undefined;
     const genesis = readGenesisFile(file);
     return { name: genesis.swarm, id: swarmId(nativeHash, genesis) };
@@ -108,7 +100,7 @@ export async function swarmIn(path: string, isHere = true): Promise<KnownSwarm |
  * another user could recreate a deleted swarm's directory in /tmp, and this user would trust the genesis in it.
  */
 function isOwn(folder: string): boolean {
-  const owner = attempt(() => statSync(folder).uid);
+  const owner = unlessThrown(() => statSync(folder).uid);
   return owner !== undefined && realPath(folder) === folder && [0, process.getuid?.()].includes(owner);
 }
 

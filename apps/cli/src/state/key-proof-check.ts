@@ -1,7 +1,6 @@
-import { KEY_PROOF_FORMAT } from '@concordat/client/internal';
+import { KEY_PROOF_FORMAT, verdictOf } from '@concordat/client/internal';
 import {
   type AcrossEpochs,
-  CertificateError,
   type DecisionRefusal,
   parseExactly,
   type ProvenKey,
@@ -24,12 +23,7 @@ export function checkKeyProof(text: string, genesis: Genesis, across: AcrossEpoc
   const chain = verifyEpochChain(genesis, primitives, across);
   if (!chain.holds) return chain;
   const swarm = { swarmId: swarmId(primitives.hash, genesis), epochs: chain.epochs };
-  try {
-    return verifyKeyProof(parseExactly(text), swarm, primitives);
-  } catch (thrown) {
-    if (thrown instanceof CertificateError) return { holds: false, reason: thrown.message };
-    throw thrown;
-  }
+  return verdictOf(() => verifyKeyProof(parseExactly(text), swarm, primitives));
 }
 
 function describe(verdict: Verdict): string {

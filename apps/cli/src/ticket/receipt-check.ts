@@ -1,7 +1,6 @@
-import { TICKET_RECEIPT_FORMAT } from '@concordat/client/internal';
+import { TICKET_RECEIPT_FORMAT, verdictOf } from '@concordat/client/internal';
 import {
   type AcrossEpochs,
-  CertificateError,
   type DecisionRefusal,
   parseExactly,
   type ProvenTicket,
@@ -22,12 +21,7 @@ export const isReceipt = (text: string): boolean => hasFormat(text, TICKET_RECEI
 
 /** Verifies the output of `concordat ticket receipt`, offline. */
 export function checkReceipt(text: string, genesis: Genesis, across: AcrossEpochs): Verdict {
-  try {
-    return verifyReceipt(parseExactly(text), genesis, primitivesOf(genesis), across);
-  } catch (thrown) {
-    if (thrown instanceof CertificateError) return { holds: false, reason: thrown.message };
-    throw thrown;
-  }
+  return verdictOf(() => verifyReceipt(parseExactly(text), genesis, primitivesOf(genesis), across));
 }
 
 /** Checks that a valid receipt is for these arguments, if any are given, and adds them to its ticket for display. */

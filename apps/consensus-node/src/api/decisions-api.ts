@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { writeJson } from '@concordat/protocol';
+import { getOrInsert, writeJson } from '@concordat/protocol';
 import { type Batch, decidedFrame } from '../events/frames';
 import { DECISION_POLLS_MAX } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
@@ -52,9 +52,7 @@ export class DecisionsApi {
    */
   private shared(from: number, last: number): Promise<readonly Batch[]> {
     const range = `${from}-${last}`;
-    const reading = this.reads.get(range) ?? this.batches(from, last).finally(() => this.reads.delete(range));
-    this.reads.set(range, reading);
-    return reading;
+    return getOrInsert(this.reads, range, () => this.batches(from, last).finally(() => this.reads.delete(range)));
   }
 
   private async batches(from: number, last: number): Promise<readonly Batch[]> {

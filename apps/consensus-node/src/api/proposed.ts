@@ -7,6 +7,7 @@ import {
   type OutcomeName,
   type Rejection,
   type Request,
+  unlessError,
 } from '@concordat/protocol';
 import { type AcceptedProposal, type ExecutedEnvelope, type Proposal, type Submission } from '@concordat/gateway';
 import { type Job } from '../load/call-queue';
@@ -36,12 +37,7 @@ export function checkCapacity(member: MemberPort, wait: boolean): void {
 
 /** Returns the unverified requests of an envelope, or none if they are malformed. */
 export function requestsIn(member: MemberPort, envelope: Uint8Array): readonly Request[] {
-  try {
-    return decodeEnvelopeRequests(envelope, member.epochs.limits.requestsMax);
-  } catch (error) {
-    if (error instanceof LayoutError) return [];
-    throw error;
-  }
+  return unlessError(LayoutError, () => decodeEnvelopeRequests(envelope, member.epochs.limits.requestsMax)) ?? [];
 }
 
 /** Waits until the functions in the requests have room in a batch, and then for their share of the member's time. */

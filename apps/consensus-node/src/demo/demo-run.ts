@@ -1,5 +1,5 @@
 import { type CommittedBlock } from '@concordat/consensus';
-import { type Digest, faultsTolerated, sumOf, type MemberIndex } from '@concordat/protocol';
+import { type Digest, faultsTolerated, getOrInsert, sumOf, type MemberIndex } from '@concordat/protocol';
 import {
   CALM,
   type Checker,
@@ -40,8 +40,8 @@ class Decisions implements Checker {
   constructor(private readonly elapsedMs: () => number) {}
 
   executed(agent: MemberIndex, { sequence, certificate, batch }: CommittedBlock): void {
-    mapOf(this.batches, agent).set(sequence, certificate.digest);
-    const times = mapOf(this.times, agent);
+    getOrInsert(this.batches, agent, () => new Map()).set(sequence, certificate.digest);
+    const times = getOrInsert(this.times, agent, () => new Map());
     for (const { id } of batch?.envelopes ?? []) if (!times.has(id)) times.set(id, this.elapsedMs());
   }
 
@@ -55,12 +55,6 @@ class Decisions implements Checker {
       }
     return true;
   }
-}
-
-function mapOf<K, V>(maps: Map<number, Map<K, V>>, agent: number): Map<K, V> {
-  const found = maps.get(agent) ?? new Map<K, V>();
-  maps.set(agent, found);
-  return found;
 }
 
 /** A member that sends nothing at all. The simulator's own `silent` strategy omits only some kinds of message. */

@@ -1,4 +1,4 @@
-import { dropOldest } from '@concordat/protocol';
+import { dropOldest, getOrInsert } from '@concordat/protocol';
 import {
   BOUNDS,
   CALLER_COST_MAX,
@@ -105,8 +105,7 @@ export class CallWindows {
   }
 
   private windowOf(name: string): FunctionWindow {
-    const window = this.functions.get(name) ?? new FunctionWindow(this.onRefused);
-    this.functions.set(name, window);
+    const window = getOrInsert(this.functions, name, () => new FunctionWindow(this.onRefused));
     dropOldest(this.functions, FUNCTIONS_MAX);
     return window;
   }

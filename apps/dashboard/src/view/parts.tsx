@@ -83,3 +83,15 @@ export function Shares({ shares }: { readonly shares: readonly Share[] }) {
     </ul>
   );
 }
+
+export function NeedsUpgrade({ feature, items }: { readonly feature: string; readonly items: string }) {
+  return (
+    <section class="card">
+      <h2>This swarm has no {feature}</h2>
+      <p>
+        {items} need protocol 2, but this swarm uses protocol 1. An operator can upgrade it with{' '}
+        <code>concordat member upgrade</code>.
+      </p>
+    </section>
+  );
+}

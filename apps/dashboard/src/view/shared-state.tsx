@@ -4,7 +4,7 @@ import { ask } from '../feed/requests';
 import type { StateAnswer } from '../model/answers';
 import { BEGINNING, type ListPosition, requestOf, withPrefix } from '../model/state-pages';
 import { bytesText, sharesOf } from '../model/state-text';
-import { Shares } from './parts';
+import { NeedsUpgrade, Shares } from './parts';
 import { Keys, Leases, Locks } from './state-lists';
 
 const askState = (place: ListPosition): Promise<StateAnswer> => ask('get_page_state', requestOf(place));
@@ -25,23 +25,11 @@ function Fullness({ answer }: { readonly answer: StateAnswer }) {
   );
 }
 
-function NoState() {
-  return (
-    <section class="card">
-      <h2>This swarm has no shared state</h2>
-      <p>
-        Keys, leases and locks need protocol 2, but this swarm uses protocol 1. An operator can upgrade it with{' '}
-        <code>concordat member upgrade</code>.
-      </p>
-    </section>
-  );
-}
-
 /** The view of keys, locks, leases and usage limits. */
 export function SharedState() {
   const [place, setPlace] = useState(BEGINNING);
   const { last, refusal } = usePolled(askState, place);
-  if (refusal?.code === 'NOT_SUPPORTED') return <NoState />;
+  if (refusal?.code === 'NOT_SUPPORTED') return <NeedsUpgrade feature="shared state" items="Keys, leases and locks" />;
   const why = refusal && (
     <p class="refusal" role="alert">
       The state cannot be read: {refusal.message}.

@@ -6,7 +6,7 @@ import { visible } from '../model/state-text';
 import { FIRST_PAGES, pagesBeside, type TicketPosition, ticketsRequest } from '../model/ticket-pages';
 import { budgetShare, haltText } from '../model/ticket-text';
 import { OwnKeyCard, useOwnKey } from './own-key';
-import { Pager, Shares, Whole } from './parts';
+import { NeedsUpgrade, Pager, Shares, Whole } from './parts';
 import { AskedItem, DecidedItem } from './ticket-lists';
 import { Voting } from './voting';
 
@@ -119,25 +119,13 @@ function Halts({ answer: { halts, names } }: CardProps) {
   );
 }
 
-function NoTickets() {
-  return (
-    <section class="card">
-      <h2>This swarm has no tickets</h2>
-      <p>
-        Tickets need protocol 2, but this swarm uses protocol 1. An operator can upgrade it with{' '}
-        <code>concordat member upgrade</code>.
-      </p>
-    </section>
-  );
-}
-
 /** The view of waiting and unsure tickets, budgets and halts, in which a person can also vote. */
 export function Tickets({ now }: { readonly now: number }) {
   const [place, setPlace] = useState(FIRST_PAGES);
   const [chosen, setChosen] = useState<AskedTicket>();
   const { last, refusal } = usePolled(askTickets, place);
   const key = useOwnKey();
-  if (refusal?.code === 'NOT_SUPPORTED') return <NoTickets />;
+  if (refusal?.code === 'NOT_SUPPORTED') return <NeedsUpgrade feature="tickets" items="Tickets" />;
   const why = refusal && (
     <p class="refusal" role="alert">
       The tickets cannot be read: {visible(refusal.message)}.

@@ -9,10 +9,9 @@ import {
   type NoteReader,
   type Response,
   operatorCommandShape,
-  type OperatorCommand,
   ShapeError,
 } from '@concordat/guards';
-import { fromBase64Url, isRefusal, parseOperation, type Operation } from '@concordat/protocol';
+import { fromBase64Url, isRefusal, parseOperation, type Operation, unlessError } from '@concordat/protocol';
 import { type AppliedChange } from '@concordat/shared-state';
 import { type ChosenLevel } from '../saved-state';
 import { type ChangeOutcome, type MemberChanges } from './change-members';
@@ -64,7 +63,7 @@ export class Overrides {
   /** Executes the command of an applied change. The caller must have verified the record. */
   async executeApproved(json: unknown, { time, approvers }: AppliedChange): Promise<ChangeOutcome> {
     const startMs = this.ports.monotonicMs();
-    const command = commandIn(json);
+    const command = unlessError(ShapeError, () => operatorCommandShape(json, ''));
     if (command === undefined || command.kind === 'change')
       return { done: false, detail: 'an approved override must be a valid command of the kind level or members' };
     const operators = clipped(approvers.join(', '), DETAIL_MAX);
@@ -136,15 +135,6 @@ export class Overrides {
         ? undefined
         : `the level applies only until the next restart, because it could not be saved: ${unsaved}`;
     return { outcome: { done: true, detail: chosen.level }, warning };
-  }
-}
-
-function commandIn(json: unknown): OperatorCommand | undefined {
-  try {
-    return operatorCommandShape(json, '');
-  } catch (error) {
-    if (error instanceof ShapeError) return undefined;
-    throw error;
   }
 }
 

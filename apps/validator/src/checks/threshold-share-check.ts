@@ -1,22 +1,11 @@
 import { ApiError } from '@concordat/api';
-import type { EpochFollower } from '@concordat/client/internal';
-import {
-  type SharesProof,
-  type SwarmPart,
-  type SwarmPrimitives,
-  verifySwarmPart,
-  verifySwarmShares,
-} from '@concordat/client/verify';
-import { type Epoch, type Genesis, dropOldest } from '@concordat/protocol';
-import { type SwarmKeyRegistry } from './swarm-key-registry';
+import { type SharesProof, type SwarmPart, verifySwarmPart, verifySwarmShares } from '@concordat/client/verify';
+import { type Epoch, dropOldest } from '@concordat/protocol';
+import { type CertificateCheckOptions } from './certificate-check';
 import { invalid, UNKNOWN_EPOCH_CONFIDENCE, valid, type Verdict } from './verdict';
 
 /** The dependencies of a ThresholdShareCheck. */
-export interface ShareCheckOptions {
-  readonly genesis: Genesis;
-  readonly primitives: SwarmPrimitives;
-  readonly follower: Pick<EpochFollower, 'epochs' | 'catchUp'>;
-  readonly swarmKeys: SwarmKeyRegistry;
+export interface ShareCheckOptions extends CertificateCheckOptions {
   /** Asks any member for the public shares of its epoch's key. */
   readonly askForShares: () => Promise<unknown>;
 }

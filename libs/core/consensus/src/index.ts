@@ -1,5 +1,5 @@
 export { ExecutionFailure } from './execution-failure';
-export { Ledger, type Execution } from './ledger';
+export { Ledger } from './ledger';
 export type { Module, ModuleContext, RequestOutcome } from './modules/module';
 export { resultsOf, type EnvelopeResults } from './modules/results';
 export { epochToResume, sharedRootOf, stateTreeOf } from './state-layout';

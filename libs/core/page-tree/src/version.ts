@@ -1,5 +1,5 @@
 import { LayoutError, type Digest, type Hash } from '@concordat/protocol';
-import { entriesBelow, heightOf, levelBelow, pageOf, pathTo, committedNode, valueBelow, type Node } from './node';
+import { entriesBelow, heightOf, levelBelow, pageOf, pathTo, committedNode, type Node } from './node';
 import { pageDigest, type Page } from './page';
 
 /**
@@ -21,11 +21,6 @@ export class Version {
     let nodes: Node[] = [];
     for (let level = [this.root]; level.length > 0; level = levelBelow(level)) nodes = nodes.concat(level);
     return (this.ordered = nodes);
-  }
-
-  /** Returns the key's value, or undefined if the key is absent. */
-  get(key: Uint8Array): Uint8Array | undefined {
-    return valueBelow(this.root, key);
   }
 
   /** Yields the keys and values in ascending order, starting at the key `from`. */

@@ -1,4 +1,4 @@
-import { fromHex, nodeHash, toHex, type Hash } from '@concordat/protocol';
+import { fromHex, getOrInsert, nodeHash, toHex, type Hash } from '@concordat/protocol';
 import { subtreeWidths, type LogTree } from './log-tree';
 import type { KeptEntry, PruningReceipt } from './receipt';
 import { consistencyRanges, isComplete, pathSteps, type LeafRange, type PathStep } from './tree-ranges';
@@ -49,9 +49,7 @@ export class ArchiveProver {
 
   private siblingOf(step: PathStep): string {
     const key = step.sibling.join();
-    const sibling = this.siblings.get(key) ?? toHex(this.compute(step));
-    this.siblings.set(key, sibling);
-    return sibling;
+    return getOrInsert(this.siblings, key, () => toHex(this.compute(step)));
   }
 
   private compute({ sibling, parent }: PathStep): Uint8Array {

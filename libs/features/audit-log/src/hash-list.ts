@@ -5,10 +5,6 @@ export class HashList {
   private bytes = new Uint8Array(16 * HASH_BYTES);
   private count = 0;
 
-  get length(): number {
-    return this.count;
-  }
-
   push(hash: Uint8Array): void {
     const end = this.count * HASH_BYTES;
     if (end === this.bytes.length) {

@@ -24,6 +24,7 @@ import {
   canonicalJson,
   equalBytes,
   fromHex,
+  unlessThrown,
   utf8Bytes,
   utf8Text,
   verifyMerkleConsistency,
@@ -84,12 +85,8 @@ export function growthIn(json: unknown, needsAppointment = false): LogGrowth | s
 
 /** Parses an encoded `log_head` request, accepting only canonical JSON. Returns an error message if it is invalid. */
 export function readGrowth(value: Uint8Array, needsAppointment = false): LogGrowth | string {
-  let json: unknown;
-  try {
-    json = JSON.parse(utf8Text(value));
-  } catch {
-    return 'the request must be JSON text in UTF-8';
-  }
+  const json = unlessThrown((): unknown => JSON.parse(utf8Text(value)));
+  if (json === undefined) return 'the request must be JSON text in UTF-8';
   const growth = growthIn(json, needsAppointment);
   return typeof growth === 'string' || equalBytes(encodeGrowth(growth), value)
     ? growth

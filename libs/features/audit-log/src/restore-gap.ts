@@ -1,4 +1,5 @@
 import { hex, id, integer, oneOf, record, ShapeError } from '@concordat/guards';
+import { unlessError } from '@concordat/protocol';
 import { readEntry } from './chain';
 import type { LogEvent } from './entry';
 import type { LogHead } from './head';
@@ -23,13 +24,10 @@ export const restoreEvent = ({ log, size, root }: LogHead): LogEvent => ({
 
 /** Returns the head that an event records as lost, or undefined for any other event. */
 export function lostHeadIn(event: { readonly kind: string; readonly note?: unknown }): LogHead | undefined {
-  try {
+  return unlessError(ShapeError, () => {
     const { log, size, root } = noteShape(event.note, 'note');
     return { log, size, root };
-  } catch (error) {
-    if (error instanceof ShapeError) return undefined;
-    throw error;
-  }
+  });
 }
 
 /** Returns the gap that the text of an entry records, or undefined for any other entry. */

@@ -1,4 +1,4 @@
-import { fromBase64Url, toBase64Url } from '@concordat/protocol';
+import { fromBase64Url, toBase64Url, unlessThrown } from '@concordat/protocol';
 import { isText, isWhole } from './json-checks';
 import { refuse, type BallotRefusal } from './refusal';
 
@@ -56,12 +56,10 @@ const isTag = (value: unknown): value is VoterTag => VOTER_TAGS.some((tag) => ta
 
 function keyOf(text: unknown): Uint8Array | undefined {
   if (typeof text !== 'string' || text.length > 2 * VOTER_KEY_BYTES) return undefined;
-  try {
+  return unlessThrown(() => {
     const key = fromBase64Url(text);
     return key.length === VOTER_KEY_BYTES ? key : undefined;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** Parses one voter, or returns an error message. Does not check that the JSON is canonical. */

@@ -1,4 +1,4 @@
-import { fieldsOf, isBase64Url, isRefusal, refuse, type Refusal } from '@concordat/protocol';
+import { fieldsOf, isBase64Url, isRefusal, refuse, type Refusal, unlessThrown } from '@concordat/protocol';
 import { equalBytes, fromBase64Url, utf8Text } from '@concordat/protocol';
 
 /** The parsed JSON value of a request that members interpret. */
@@ -16,12 +16,8 @@ export function readRequest<K extends string>(
   value: Uint8Array,
   shapes: Readonly<Record<K, readonly string[] | undefined>>,
 ): ReadRequest<K> | Refusal {
-  let json: unknown;
-  try {
-    json = JSON.parse(utf8Text(value));
-  } catch {
-    return refuse('request: must be JSON text in UTF-8');
-  }
+  const json = unlessThrown((): unknown => JSON.parse(utf8Text(value)));
+  if (json === undefined) return refuse('request: must be JSON text in UTF-8');
   const kind: unknown = typeof json === 'object' && json !== null && 'kind' in json ? json.kind : undefined;
   if (typeof kind !== 'string' || !Object.hasOwn(shapes, kind))
     return refuse(`kind: must be one of ${Object.keys(shapes).join(', ')}`);

@@ -7,6 +7,7 @@ import {
   fromBase64Url,
   isAboutState,
   isRecord,
+  unlessError,
   utf8Text,
   type Committee,
   type Digest,
@@ -123,10 +124,5 @@ function delegationIn(value: Uint8Array): Delegation | undefined {
 
 /** Decodes base64url text. Returns undefined if the text is invalid. */
 export function bytesOf(text: string): Uint8Array | undefined {
-  try {
-    return fromBase64Url(text);
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
+  return unlessError(RangeError, () => fromBase64Url(text));
 }

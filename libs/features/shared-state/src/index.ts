@@ -49,7 +49,7 @@ export {
 export { type Scope } from './scopes/scope';
 export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
 export { SharedState } from './shared-state';
-export type { ReadOperation, StateView, Usage } from './state-view';
+export type { ReadOperation, StateView } from './state-view';
 export {
   hasAppData,
   hasClientData,

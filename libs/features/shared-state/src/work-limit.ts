@@ -1,4 +1,4 @@
-import { utf8Length } from '@concordat/protocol';
+import { getOrInsert, utf8Length } from '@concordat/protocol';
 import { runsCode } from './applications/run-observer';
 import { BOUNDS } from './limits';
 import { isRead, operationEntry } from './operations/table';
@@ -149,9 +149,7 @@ export class BatchLimits {
   }
 
   private ofApp(name: string, max: Cost): Limiter {
-    const limit = this.byApp.get(name) ?? new WorkLimit('batch', max);
-    this.byApp.set(name, limit);
-    return limit;
+    return getOrInsert(this.byApp, name, () => new WorkLimit('batch', max));
   }
 
   private totalWithGuarantee(parts: number): Limiter {

@@ -1,4 +1,4 @@
-import { fromBase64Url, isId } from '@concordat/protocol';
+import { fromBase64Url, isId, unlessThrown } from '@concordat/protocol';
 
 /** A JSON value does not have the expected shape. `message` names the invalid field. */
 export class ShapeError extends Error {
@@ -71,11 +71,7 @@ export const hex: Shape<string> = check(
 /** Accepts canonical base64url text of at least one byte (Spec §0.1). */
 export const base64Url: Shape<string> = check((value): value is string => {
   if (typeof value !== 'string' || value === '') return false;
-  try {
-    return fromBase64Url(value).length > 0;
-  } catch {
-    return false;
-  }
+  return unlessThrown(() => fromBase64Url(value).length > 0) ?? false;
 }, 'must be base64url text of at least one byte');
 
 /** Accepts one of the given strings. */

@@ -1,17 +1,12 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { unlessThrown } from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
 
 /** Returns the certificates in a PEM file. A missing or damaged one trusts no authority, and is left out. */
 function certificatesIn(path: string): readonly X509Certificate[] {
   const blocks = existsSync(path) ? readFileSync(path, 'utf8').split(/(?=-----BEGIN )/) : [];
-  return blocks.flatMap((pem) => {
-    try {
-      return [new X509Certificate(pem)];
-    } catch {
-      return [];
-    }
-  });
+  return blocks.flatMap((pem) => unlessThrown(() => [new X509Certificate(pem)]) ?? []);
 }
 
 function hasKeyIn(certificate: X509Certificate, keyFile: string): boolean {

@@ -6,6 +6,7 @@ import {
   decodePayload,
   decodeTransportFrame,
   envelopeSigningBytes,
+  getOrInsert,
   invariant,
   isRejection,
   LayoutError,
@@ -123,11 +124,7 @@ export function createMessageVerifier(options: MessageVerifierOptions): MessageV
   const scheme = committee.table.signatureScheme;
   invariant(suite.name === scheme, `the signature suite is ${suite.name}, but the swarm uses ${scheme}`);
   const domains = new WeakMap<Committee, SigningDomain>();
-  const domainOf = (of: Committee): SigningDomain => {
-    const known = domains.get(of) ?? { swarmId, tableHash: of.hash };
-    domains.set(of, known);
-    return known;
-  };
+  const domainOf = (of: Committee): SigningDomain => getOrInsert(domains, of, () => ({ swarmId, tableHash: of.hash }));
   const verifiedEnvelopes = new RecentCache<true>(options.envelopeCacheMax);
   const verifiedVotes = new RecentCache<true>(VOTES_IN_SLOT_MAX * committee.n * committee.table.windowSize);
 

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
-import { normalizeText } from '@concordat/protocol';
+import { normalizeText, unlessThrown } from '@concordat/protocol';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -11,11 +11,7 @@ function absolute(setting = ''): string | undefined {
 
 /** Returns the home directory that the operating system reports. A container's user id may have none. */
 export function systemHome(): string | undefined {
-  try {
-    return absolute(homedir());
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => absolute(homedir()));
 }
 
 /** Returns HOME. cmd.exe and PowerShell do not set it, so the default on Windows is the user's profile. */

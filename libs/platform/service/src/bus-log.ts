@@ -1,10 +1,5 @@
 import { type BusStatus } from '@concordat/nats';
-
-/** The logger for connection events. A pino logger satisfies this interface. */
-interface BusLogger {
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-}
+import { type ServiceLogger } from './app/logger.module';
 
 const FAULT_EVERY_MS = 10_000;
 
@@ -13,7 +8,7 @@ const FAULT_EVERY_MS = 10_000;
  * caller can trigger them by forging a reply subject. The log field `unwritten` counts the suppressed errors.
  */
 export function busLog(
-  logger: BusLogger,
+  logger: Pick<ServiceLogger, 'info' | 'warn'>,
   monotonicMs: () => number = () => performance.now(),
 ): (status: BusStatus) => void {
   let lastMs = -Infinity;

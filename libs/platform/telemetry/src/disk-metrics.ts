@@ -1,4 +1,5 @@
 import { statfsSync } from 'node:fs';
+import { unlessThrown } from '@concordat/protocol';
 import { type Meters } from './meters';
 
 /** The space on one file system. */
@@ -10,12 +11,10 @@ export interface DiskSpace {
 
 /** Returns the space on the file system that contains `folder`, or undefined if the file system does not report it. */
 export function readDiskSpace(folder: string): DiskSpace | undefined {
-  try {
+  return unlessThrown(() => {
     const { bavail, blocks, bsize } = statfsSync(folder);
     return blocks === 0 ? undefined : { freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** Creates the metrics of the space for a data directory. After a call of `follow`, they are read before each scrape. */

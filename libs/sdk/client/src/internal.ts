@@ -34,7 +34,7 @@ export { must, verdictOf } from './verdict';
 export { certificateVerifier } from './verifier';
 export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';
 export { ensureLocalPolicy, localIdentity } from './approvals/local-setup';
-export { type LocalSwarm, readLocalSwarm } from './contexts/local-swarm';
+export { readLocalSwarm } from './contexts/local-swarm';
 export { ContextError } from './contexts/context-error';
 export { readAuthorities, readToken } from './contexts/context-files';
 export {
@@ -70,7 +70,7 @@ export { type ArgumentsSender, askWithArguments, checkedArgumentsSize } from './
 export { rechecked } from './tickets/record-check';
 export { heartbeatStore } from './tickets/heartbeat-store';
 export { type PostgresTable, postgresTable } from './tickets/postgres-table';
-export type { ActionCall, ActionOptions, Caller, CommandOf, Executor } from './actions/action-call';
+export type { ActionCall, ActionOptions, CommandOf, Executor } from './actions/action-call';
 export { revokeCommand, settleAdvice } from './actions/advice';
 export { equalTickets } from './actions/equal-tickets';
 export { LATEST_MAX, latestTickets } from './actions/listed-tickets';

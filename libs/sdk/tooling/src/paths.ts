@@ -1,5 +1,6 @@
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { unlessThrown } from '@concordat/protocol';
 
 /** Returns the absolute path, with the symbolic links resolved in the part of it that exists. */
 export function realPath(path: string): string {
@@ -14,12 +15,10 @@ export function realPath(path: string): string {
 
 /** Returns undefined if the file is not accessible, or if its file system has no inode numbers. */
 function fileId(path: string): string | undefined {
-  try {
+  return unlessThrown(() => {
     const { dev, ino } = statSync(path, { bigint: true });
     return ino === 0n ? undefined : `${dev}/${ino}`;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** By default, Windows and macOS ignore case, and macOS also ignores how an accent is encoded. */

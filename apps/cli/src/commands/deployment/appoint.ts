@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { GUARD_ROLES, type GuardRole, type SignedAppointment } from '@concordat/guards';
 import { appointmentText, appointWith } from '@concordat/local-swarm';
-import { equalBytes, fromBase64Url, toBase64Url } from '@concordat/protocol';
+import { equalBytes, toBase64Url } from '@concordat/protocol';
 import {
   EXIT,
   fileStep,
@@ -11,9 +11,9 @@ import {
   usageError,
   type ExitCode,
 } from '@concordat/tooling';
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
-import { subjectToken } from '../../arguments/options';
+import { publicKeyArgument, subjectToken } from '../../arguments/options';
 import { needsSeveralOperators } from '../../guards/current-table';
 import { checkUntil, untilOption } from '../../guards/until-option';
 import { type Session } from '../../session';
@@ -82,12 +82,4 @@ function keyOf({ publicKey, keyFile }: AppointOptions): Uint8Array {
 
 function write(file: string, appointment: SignedAppointment): void {
   fileStep(`the appointment cannot be written to ${file}`, () => writeFileSync(file, appointmentText(appointment)));
-}
-
-function publicKeyArgument(text: string): Uint8Array {
-  try {
-    return fromBase64Url(text);
-  } catch {
-    throw new InvalidArgumentError('The public key must be base64url.');
-  }
 }

@@ -35,7 +35,7 @@ import {
   type ExitCode,
 } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { integer } from '../../arguments/options';
+import { integer, publicKeyArgument } from '../../arguments/options';
 import { type Session } from '../../session';
 import { warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { foundingOptions } from '../../arguments/founding-options';
@@ -170,7 +170,7 @@ function membersOf({ nodes, keys, member, scheme }: GenesisOptions, withBlsKeys:
 
 const operatorArgument = (text: string, earlier: readonly Uint8Array[]): readonly Uint8Array[] => [
   ...earlier,
-  publicKeyOf(text),
+  publicKeyArgument(text),
 ];
 
 function guardArgument(text: string, earlier: readonly TableGuard[]): readonly TableGuard[] {
@@ -179,16 +179,8 @@ function guardArgument(text: string, earlier: readonly TableGuard[]): readonly T
     throw new InvalidArgumentError(`It must be <role>=<public key>, with one of the roles ${GUARD_ROLES.join(', ')}.`);
   return [
     ...earlier,
-    { nodeId: role, role, publicKey: publicKeyOf(text.slice(role.length + 1)), until: TABLE_TERM_END },
+    { nodeId: role, role, publicKey: publicKeyArgument(text.slice(role.length + 1)), until: TABLE_TERM_END },
   ];
-}
-
-function publicKeyOf(text: string): Uint8Array {
-  try {
-    return fromBase64Url(text);
-  } catch {
-    throw new InvalidArgumentError('The public key must be base64url.');
-  }
 }
 
 /** A weight or reputation that the command line sets for one member. */

@@ -1,4 +1,4 @@
-import type { Committee, Digest, MemberIndex } from '@concordat/protocol';
+import { type Committee, type Digest, type MemberIndex, unlessError } from '@concordat/protocol';
 import { withoutUnsignedMessage } from '../failures/messages';
 import type { Result } from '../results';
 import type { ReadQuestion } from './question';
@@ -69,13 +69,8 @@ export function verifyReadResponse(basis: ReadBasis, question: ReadQuestion, res
   if (typeof revision !== 'number' || !Number.isSafeInteger(revision) || !Array.isArray(results)) return undefined;
   if (!Array.isArray(statements) || statements.length > 2 * basis.committee.n) return undefined;
   const signed = (results as object[]).map(withoutUnsignedMessage);
-  let digest: Digest;
-  try {
-    digest = answerDigest(basis.hash, question, signed);
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
+  const digest = unlessError(RangeError, () => answerDigest(basis.hash, question, signed));
+  if (digest === undefined) return undefined;
   const verified = statements.flatMap((statement) => verifyStatement(basis, statement) ?? []);
   if (proofAt(basis.committee, claimsOf(verified, digest), revision) === undefined) return undefined;
   return signed.map((result) => ({ revision, ...result }));

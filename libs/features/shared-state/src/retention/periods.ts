@@ -1,4 +1,4 @@
-import { dropOldest } from '@concordat/protocol';
+import { dropOldest, getOrInsert } from '@concordat/protocol';
 import { decodeJson, encodeJson, storageKeyOf } from '../layout';
 import type { Store } from '../store';
 import type { Policies } from '../tickets/policies';
@@ -38,8 +38,7 @@ export class Periods {
   /** Returns the periods of the policy version under which a ticket was requested. */
   recordedIn(ticket: Ticket): Retained {
     const name = `${ticket.policy} ${ticket.policy_version}`;
-    const periods = this.byVersion.get(name) ?? periodsIn(this.policies.recordedIn(ticket));
-    this.byVersion.set(name, periods);
+    const periods = getOrInsert(this.byVersion, name, () => periodsIn(this.policies.recordedIn(ticket)));
     dropOldest(this.byVersion, CACHED_MAX);
     return periods;
   }

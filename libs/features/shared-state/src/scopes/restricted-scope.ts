@@ -1,3 +1,4 @@
+import { getOrInsert } from '@concordat/protocol';
 import type { AppRegistry } from '../applications/app-registry';
 import { appPrefix, type AppClients, type AppDetails } from '../applications/types';
 import type { Namespaces } from '../namespaces';
@@ -57,9 +58,7 @@ export class RestrictedScope implements Scope {
     if (ticket.requester === client || ticket.executor === client) return true;
     if (ticket.votes.some(({ voter, key = voter }) => key === client)) return true;
     const terms = `${ticket.kind} ${ticket.policy} ${ticket.policy_version}`;
-    const mayAct = this.duties.get(terms) ?? this.mayActOn(ticket);
-    this.duties.set(terms, mayAct);
-    return mayAct;
+    return getOrInsert(this.duties, terms, () => this.mayActOn(ticket));
   }
 
   hasRecord(kind: string, account: string): boolean {

@@ -1,4 +1,4 @@
-import { concatBytes, utf8Text, type Hash } from '@concordat/protocol';
+import { concatBytes, unlessError, utf8Text, type Hash } from '@concordat/protocol';
 import type { Account } from '../clients/accounts';
 import { isClientId } from '../clients/display-names';
 import { accountOf, type Payer, type Quotas } from '../clients/quotas';
@@ -18,15 +18,6 @@ const BYTES_PER_STEP = { upload: 64, verify: 4, search: 8 } as const;
 type UploadedAction = UploadName & Pick<Ticket, 'resource' | 'digest'>;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
-
-function textOf(bytes: Uint8Array): string | undefined {
-  try {
-    return utf8Text(bytes);
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
-}
 
 /** The rules and limits for arguments that do not fit into a ticket (Spec §15.9). */
 export class LargeArguments {
@@ -125,7 +116,7 @@ export class LargeArguments {
   /** Returns the text of the arguments, if it is canonical and matches the digest. */
   private verify({ kind, resource, digest }: UploadedAction, bytes: Uint8Array): string | Failure {
     this.store.steps += Math.ceil(bytes.length / BYTES_PER_STEP.verify);
-    const text = textOf(bytes);
+    const text = unlessError(RangeError, () => utf8Text(bytes));
     if (text === undefined || argumentsDigest(this.hash, { kind, resource, arguments: text, salt: '' }) !== digest)
       return fail('ARGUMENTS_DIFFER', 'upload_differs');
     if (areCanonical(text)) return text;

@@ -1,4 +1,4 @@
-import { type EngineName, type MessageKind, dropOldest } from '@concordat/protocol';
+import { type EngineName, getOrInsert, type MessageKind, dropOldest } from '@concordat/protocol';
 import { keep } from '../bounded';
 import type { Detector, Sign } from '../detector';
 import type { SwarmModel } from '../swarm-model';
@@ -54,11 +54,10 @@ export class Flooding implements Detector {
       keep(this.supplied, to);
     if (novelty !== 'new' || this.isAnswer(observed) || this.continuesCatchUp(observed)) return;
     const { rateWindowMs } = this.settings;
-    let counts = this.counts.get(by);
-    if (counts === undefined) {
-      counts = { sent: new WindowCount(rateWindowMs), relayed: new WindowCount(rateWindowMs) };
-      this.counts.set(by, counts);
-    }
+    const counts = getOrInsert(this.counts, by, () => ({
+      sent: new WindowCount(rateWindowMs),
+      relayed: new WindowCount(rateWindowMs),
+    }));
     // A REQUESTS message without envelopes is not a relay, and counts as an ordinary message.
     const isRelay = message.kind === 'requests' && message.envelopes.length > 0;
     counts[isRelay ? 'relayed' : 'sent'].add(atMs);

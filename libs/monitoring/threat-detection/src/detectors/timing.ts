@@ -1,3 +1,4 @@
+import { getOrInsert } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import type { SwarmModel } from '../swarm-model';
 import type { DetectionSettings } from '../settings';
@@ -33,13 +34,11 @@ export class Timing implements Detector {
 
   settle({ phase, votes, beganMs }: SettledSlot, settledMs: number): void {
     if (votes.size < 2) return;
-    const lateness = this.lateness.get(phase) ?? new Map<string, Recent<Lateness>>();
-    this.lateness.set(phase, lateness);
+    const lateness = getOrInsert(this.lateness, phase, () => new Map<string, Recent<Lateness>>());
     for (const [name, atMs] of votes) {
       if (!this.swarmModel.wasSteady(name, beganMs, settledMs)) continue;
       const others = [...votes].flatMap(([other, at]) => (other === name ? [] : [at]));
-      const last = lateness.get(name) ?? new Recent<Lateness>(VOTES, VOTE_SPACING_MS);
-      lateness.set(name, last);
+      const last = getOrInsert(lateness, name, () => new Recent<Lateness>(VOTES, VOTE_SPACING_MS));
       const ms = atMs - median(others);
       last.add({ ms, ratio: ms / (this.settings.lateShare * this.swarmModel.leaderTimeoutMs) }, beganMs);
     }

@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { unlessThrown } from '@concordat/protocol';
 import { replaceFile } from '@concordat/tooling';
 
 const FORMAT = 'concordat.addresses.v1';
@@ -60,12 +61,10 @@ export function writeAddresses(folder: string, addresses: Addresses): void {
  * socket shows whether the swarm is running.
  */
 export function readAddresses(folder: string): AddressFile | undefined {
-  try {
+  return unlessThrown(() => {
     const value: unknown = JSON.parse(readFileSync(pathIn(folder), 'utf8'));
     return isAddressFile(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { KeyFileError, readKeyFile } from '@concordat/crypto';
-import { equalBytes, type EpochTable, type SignatureScheme } from '@concordat/protocol';
+import { equalBytes, type EpochTable, type SignatureScheme, unlessError } from '@concordat/protocol';
 import { makeKey, OPERATOR_KEY, readMemberKey } from '@concordat/tooling';
 
 const OPERATOR_FILE = /^operator.*\.json$/;
@@ -30,12 +30,7 @@ export function createOperatorKeys(
  * reports that error.
  */
 export function publicKeyIn(file: string): Uint8Array | undefined {
-  try {
-    return readKeyFile(file).publicKey;
-  } catch (thrown) {
-    if (thrown instanceof KeyFileError) return undefined;
-    throw thrown;
-  }
+  return unlessError(KeyFileError, () => readKeyFile(file).publicKey);
 }
 
 /**

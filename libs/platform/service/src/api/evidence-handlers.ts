@@ -1,7 +1,7 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { nativeHash } from '@concordat/crypto';
 import { accusedStatement, encodeEvidence, type Evidence, evidenceId } from '@concordat/evidence';
-import { type Digest, type Epochs, toBase64Url } from '@concordat/protocol';
+import { type Digest, type Epochs, getOrInsert, toBase64Url } from '@concordat/protocol';
 import { type Handlers } from './handlers';
 
 /** A service's store of evidence. */
@@ -45,11 +45,7 @@ class ProofsOnRecord {
   }
 
   private all(): Kept[] {
-    return this.source.evidence().map((evidence) => {
-      const kept = this.known.get(evidence) ?? this.read(evidence);
-      this.known.set(evidence, kept);
-      return kept;
-    });
+    return this.source.evidence().map((evidence) => getOrInsert(this.known, evidence, () => this.read(evidence)));
   }
 
   private read(evidence: Evidence): Kept {

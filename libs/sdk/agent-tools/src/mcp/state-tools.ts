@@ -1,4 +1,5 @@
 import { type Claim, StateError, type SwarmState } from '@concordat/client';
+import { getOrInsert } from '@concordat/protocol';
 import { BOUNDS, canonicalArguments } from '@concordat/shared-state';
 import { messageOf } from '@concordat/tooling';
 import { z } from 'zod';
@@ -235,10 +236,6 @@ const decideTool = (markersOf: MarkersOf): Tool =>
 /** Returns the tools for locks, keys and decisions. */
 export function stateTools(): Tool[] {
   const known = new WeakMap<SwarmState, Markers>();
-  const markersOf: MarkersOf = (state) => {
-    const markers = known.get(state) ?? new Markers(state);
-    known.set(state, markers);
-    return markers;
-  };
+  const markersOf: MarkersOf = (state) => getOrInsert(known, state, () => new Markers(state));
   return [...claimTools(markersOf), ...keyTools(markersOf), decideTool(markersOf)];
 }

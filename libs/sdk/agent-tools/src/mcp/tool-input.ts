@@ -1,4 +1,4 @@
-import { isExactJson, isShallowJson } from '@concordat/protocol';
+import { isExactJson, isShallowJson, tryParseJson } from '@concordat/protocol';
 import { z } from 'zod';
 import { ToolError } from './tool';
 
@@ -58,11 +58,7 @@ export function inputSchemaOf(input: z.ZodObject): InputSchema {
  * duplicate field name.
  */
 export function exactJsonIn(text: string): unknown {
-  try {
-    return isShallowJson(Buffer.from(text)) && isExactJson(text) ? JSON.parse(text) : undefined;
-  } catch {
-    return undefined;
-  }
+  return isShallowJson(Buffer.from(text)) && isExactJson(text) ? tryParseJson(text) : undefined;
 }
 
 /**

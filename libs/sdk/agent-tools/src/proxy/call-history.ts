@@ -11,6 +11,7 @@ import {
   newestFirst,
   SEARCH_PROTOCOL,
 } from '@concordat/client/internal';
+import { getOrInsert } from '@concordat/protocol';
 import { type CallIdentity } from './call-identity';
 import { type CallRecords, recordIn } from './call-records';
 import { Deliveries } from './deliveries';
@@ -83,11 +84,7 @@ export class CallHistory {
   /** Reads the runs that the store has noted, and from protocol 5 on the action's series of keys. */
   private async findByKeys(): Promise<{ readonly tickets: readonly Ticket[]; readonly free?: Claim }> {
     const reads = new Map<string, Promise<Ticket | null>>();
-    const find = (key: string): Promise<Ticket | null> => {
-      const read = reads.get(key) ?? this.find(key);
-      reads.set(key, read);
-      return read;
-    };
+    const find = (key: string): Promise<Ticket | null> => getOrInsert(reads, key, () => this.find(key));
     const keys = await this.deliveries.runKeys();
     const noted = (await Promise.all(keys.map(find))).filter((ticket) => ticket !== null);
     if (!hasEqualSearch(this.tickets)) return { tickets: noted };

@@ -1,5 +1,6 @@
 import type { Session } from 'node:inspector';
 import { runInThisContext } from 'node:vm';
+import { unlessThrown } from '@concordat/protocol';
 import { lastingPart, namesCredential, namesId, namesOwner, namesTenant } from './lasting-data';
 
 // Two closures of one function have the same source text, and may act for different tenants. Only V8's inspector shows
@@ -107,11 +108,7 @@ function valuesOf({ fn, receiver }: Callee, skipsModule: boolean): Values {
 
 /** Returns the variables of enclosing functions that a function reads, or undefined if the runtime hides them. */
 function capturedValues(callee: Callee, skipsModule = false): Values | undefined {
-  try {
-    return valuesOf(callee, skipsModule);
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => valuesOf(callee, skipsModule));
 }
 
 const isId = (value: unknown): boolean => ['string', 'number', 'bigint'].includes(typeof value);

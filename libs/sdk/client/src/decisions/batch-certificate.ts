@@ -21,7 +21,7 @@ import {
 } from '@concordat/protocol';
 import { batchHeaderLeaf, batchTree, type PlainBatch } from './batch-tree';
 import { quorumToJson, readChain, signedFieldOf, type DecisionChain } from './decision-format';
-import { CertificateError, Fields } from '../json/json-fields';
+import { Fields, mustDecode } from '../json/json-fields';
 import { committeeOf } from '../epochs/named-epoch';
 import { readSignatures, type NamedSignatures } from './named-signatures';
 import { checkQuorum } from './verify-decision';
@@ -155,14 +155,11 @@ function timeOf(fields: Fields, batchDigest: Digest, hash: Hash): number | undef
  * by claiming that their batch contains only log heads.
  */
 function areHeads(fields: Fields, time: number, { table }: Committee, hash: Hash): boolean {
-  const envelopes = fields.byteStrings('log_heads', table.batchRequestsMax).map((bytes): Envelope => {
-    try {
-      return decodeEnvelope(hash, bytes, wireLimits(table));
-    } catch (error) {
-      if (error instanceof LayoutError) throw new CertificateError(`log_heads: ${error.message}`);
-      throw error;
-    }
-  });
+  const envelopes = fields
+    .byteStrings('log_heads', table.batchRequestsMax)
+    .map((bytes): Envelope =>
+      mustDecode('log_heads', LayoutError, () => decodeEnvelope(hash, bytes, wireLimits(table))),
+    );
   const { digest } = createBatch(hash, time as Millis, envelopes);
   must(digest === fields.digest('batch_digest'), 'log_heads do not match the content of the batch');
   must(containsOnlyHeads({ envelopes }), 'log_heads contain a request that is not a log head');

@@ -1,4 +1,5 @@
 import {
+  getOrInsert,
   merged,
   proposalId,
   toBase64Url,
@@ -32,15 +33,6 @@ export interface DecisionParts {
 const trees = new WeakMap<PlainBatch, MerkleTree>();
 const envelopeTexts = new WeakMap<PlainEnvelope, string>();
 
-function cached<K extends object, V>(cache: WeakMap<K, V>, key: K, make: () => V): V {
-  let value = cache.get(key);
-  if (value === undefined) {
-    value = make();
-    cache.set(key, value);
-  }
-  return value;
-}
-
 /**
  * Builds the certificate that proves that a request was decided (Spec §9). Throws a RangeError if the request is not in
  * the batch, or a signer is not in the member table.
@@ -50,7 +42,7 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
   const envelope = batch.envelopes[envelopeIndex];
   if (envelope?.requests[requestIndex] === undefined)
     throw new RangeError(`no request ${String(requestIndex)} in envelope ${String(envelopeIndex)} of the batch`);
-  const tree = cached(trees, batch, () => batchTree(hash, batch));
+  const tree = getOrInsert(trees, batch, () => batchTree(hash, batch));
   const position: DecisionPosition = {
     format: DECISION_FORMAT,
     swarm_id: swarmId,
@@ -60,7 +52,7 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
     sequence: certificate.sequence,
     proposal_id: proposalId(envelope, requestIndex),
     request_index: requestIndex,
-    envelope: cached(envelopeTexts, envelope, () => toBase64Url(envelope.bytes)),
+    envelope: getOrInsert(envelopeTexts, envelope, () => toBase64Url(envelope.bytes)),
     batch: {
       count: batch.envelopes.length,
       index: envelopeIndex,

@@ -15,16 +15,15 @@ import {
   type Digest,
   type Envelope,
   type Epochs,
-  type EpochTable,
   type Genesis,
   type Hash,
   type Priority,
   type Request,
 } from '@concordat/protocol';
+import { mustDecode } from '../json/json-fields';
 import { batchHeaderLeaf } from './batch-tree';
 import type { ReadDecision } from './decision-format';
 import { provenEpochs, type AcrossEpochs } from '../epochs/epoch-chain';
-import { CertificateError } from '../json/json-fields';
 import { committeeOf } from '../epochs/named-epoch';
 import { jsonTextOf, presentJson, sameJson } from '../json/json-value';
 import { must } from '../verdict';
@@ -64,15 +63,6 @@ export interface Placed {
   readonly epochs: Epochs;
   /** The members of the epoch that decided the batch. */
   readonly committee: Committee;
-}
-
-function readEnvelope(bytes: Uint8Array, table: EpochTable, hash: Hash): Envelope {
-  try {
-    return decodeEnvelope(hash, bytes, wireLimits(table));
-  } catch (error) {
-    if (error instanceof LayoutError) throw new CertificateError(`envelope: ${error.message}`);
-    throw error;
-  }
 }
 
 function checkEnvelopeSignature(
@@ -153,7 +143,9 @@ export function placedRequest(
   must(read.swarmId === swarm, `swarm_id does not match the genesis, whose id is ${swarm}`);
   const epochs = provenEpochs(genesis, primitives, across);
   const committee = committeeOf(read, epochs);
-  const envelope = readEnvelope(read.envelope, committee.table, hash);
+  const envelope = mustDecode('envelope', LayoutError, () =>
+    decodeEnvelope(hash, read.envelope, wireLimits(committee.table)),
+  );
   const request = requestOf(envelope, read);
   checkEnvelopeSignature(envelope, committee, swarm, primitives);
   checkPosition(envelope, read, hash);

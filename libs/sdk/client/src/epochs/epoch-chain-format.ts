@@ -9,7 +9,7 @@ import {
   type Epoch,
 } from '@concordat/protocol';
 import { checkpointFromJson, checkpointToJson, type CheckpointJson } from '../decisions/checkpoint-format';
-import { CertificateError, Fields } from '../json/json-fields';
+import { CertificateError, Fields, mustDecode } from '../json/json-fields';
 
 /** The `format` field of an epoch chain. */
 export const EPOCH_CHAIN_FORMAT = 'concordat.epochs.v1';
@@ -46,19 +46,10 @@ export const epochChangeToJson = ({ table, certificate }: EpochChange, ended: Co
  */
 export function epochChangeFromJson(value: unknown, ended: Committee, path = 'change'): EpochChange {
   const fields = new Fields(value, path, ['table', 'checkpoint']);
-  const table = readTable(fields.get('table'), path);
+  const table = mustDecode(`${path}.table`, EpochTableError, () => epochTableFromJson(fields.get('table')));
   if (table.epoch !== ended.epoch + 1)
     throw new CertificateError(`${path}: epoch ${String(table.epoch)} does not follow ${String(ended.epoch)}`);
   return { table, certificate: checkpointFromJson(fields.get('checkpoint'), ended, `${path}.checkpoint`) };
-}
-
-function readTable(value: unknown, path: string): EpochChange['table'] {
-  try {
-    return epochTableFromJson(value);
-  } catch (error) {
-    if (error instanceof EpochTableError) throw new CertificateError(`${path}.table: ${error.message}`);
-    throw error;
-  }
 }
 
 /** Returns the known epoch changes after the epoch `after` as JSON, at most `max` of them. */

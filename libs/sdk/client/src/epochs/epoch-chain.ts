@@ -10,7 +10,7 @@ import {
 } from '@concordat/protocol';
 import { EPOCH_CHAIN_FORMAT, epochChainToJson, epochChangeFromJson, type EpochChainJson } from './epoch-chain-format';
 import { type EpochPin, pinnedEpochs } from './epoch-pin';
-import { CertificateError, Fields } from '../json/json-fields';
+import { CertificateError, Fields, mustDecode } from '../json/json-fields';
 import { type DecisionRefusal, verdictOf } from '../verdict';
 import { certificateVerifier, type VerifierPrimitives } from '../verifier';
 
@@ -51,7 +51,7 @@ export interface AcrossEpochs {
 function trustedEpochs(genesis: Genesis, { hash }: VerifierPrimitives, trustedTable?: EpochTable): Epochs {
   const first = new Epochs(hash, genesis.table);
   if (trustedTable === undefined) return first;
-  const later = epochsOfTable(hash, trustedTable);
+  const later = mustDecode('the trusted table', EpochTableError, () => new Epochs(hash, trustedTable));
   if (trustedTable.signatureScheme !== genesis.table.signatureScheme)
     throw new CertificateError(
       `the trusted table uses the signature scheme ${trustedTable.signatureScheme}, but the genesis uses ${genesis.table.signatureScheme}`,
@@ -59,15 +59,6 @@ function trustedEpochs(genesis: Genesis, { hash }: VerifierPrimitives, trustedTa
   if (trustedTable.epoch === genesis.table.epoch && later.newest.hash !== first.newest.hash)
     throw new CertificateError(`the trusted table of epoch ${String(trustedTable.epoch)} does not match the genesis`);
   return later;
-}
-
-function epochsOfTable(hash: VerifierPrimitives['hash'], table: EpochTable): Epochs {
-  try {
-    return new Epochs(hash, table);
-  } catch (error) {
-    if (error instanceof EpochTableError) throw new CertificateError(`the trusted table: ${error.message}`);
-    throw error;
-  }
 }
 
 /** The inputs for verifying epoch changes, apart from the known epochs. */

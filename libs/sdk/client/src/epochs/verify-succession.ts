@@ -17,7 +17,7 @@ import {
   type Hash,
 } from '@concordat/protocol';
 import { checkpointFromJson } from '../decisions/checkpoint-format';
-import { CertificateError, Fields } from '../json/json-fields';
+import { Fields, mustDecode } from '../json/json-fields';
 import { must, verdictOf, verdictOfText, type DecisionRefusal } from '../verdict';
 import { certificateVerifier, type VerifierPrimitives } from '../verifier';
 import { provenEpochs, type AcrossEpochs } from './epoch-chain';
@@ -38,12 +38,7 @@ export interface SuccessionStatus extends Omit<SuccessionProof, 'holds'> {
 
 /** Parses the genesis in a field. Throws a CertificateError if it is invalid. */
 export function genesisIn(fields: Fields, key: string): Genesis {
-  try {
-    return genesisFromJson(fields.get(key));
-  } catch (error) {
-    if (error instanceof EpochTableError) throw new CertificateError(`${key}: ${error.message}`);
-    throw error;
-  }
+  return mustDecode(key, EpochTableError, () => genesisFromJson(fields.get(key)));
 }
 
 /** Verifies a CertifiedState, and returns its certificate, or undefined for null. Throws a CertificateError. */

@@ -19,14 +19,17 @@ export class CertificateError extends Error {
   }
 }
 
-function bytesOf(text: string, name: string, length?: number): Uint8Array {
-  let bytes: Uint8Array;
+/** Runs `decode`, and converts an error of the expected class into a CertificateError that names the field. */
+export function mustDecode<T>(field: string, expected: new (...args: never[]) => Error, decode: () => T): T {
   try {
-    bytes = fromBase64Url(text);
+    return decode();
   } catch (error) {
-    if (error instanceof RangeError) throw new CertificateError(`${name}: ${error.message}`);
-    throw error;
+    throw error instanceof expected ? new CertificateError(`${field}: ${error.message}`) : error;
   }
+}
+
+function bytesOf(text: string, name: string, length?: number): Uint8Array {
+  const bytes = mustDecode(name, RangeError, () => fromBase64Url(text));
   if (length === undefined || bytes.length === length) return bytes;
   throw new CertificateError(`${name} must have ${String(length)} bytes, not ${String(bytes.length)}`);
 }

@@ -1,3 +1,4 @@
+import { getOrInsert } from '@concordat/protocol';
 import { FIRST_CALLS, type StateOperation } from '@concordat/shared-state';
 import { afterTurn, onAbort } from '../swarm/waiting';
 import { type CallLimits, leftMs } from './members';
@@ -119,8 +120,6 @@ export class AppWindows {
   }
 
   private windowOf(app: string): AppWindow {
-    const window = this.windows.get(app) ?? new AppWindow(() => this.windows.delete(app));
-    this.windows.set(app, window);
-    return window;
+    return getOrInsert(this.windows, app, () => new AppWindow(() => this.windows.delete(app)));
   }
 }

@@ -1,4 +1,4 @@
-import { hasLockRequest } from '@concordat/protocol';
+import { getOrInsert, hasLockRequest } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { SendWindow } from '../swarm/send-window';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
@@ -188,8 +188,7 @@ export class Locks {
   }
 
   private async inTurn<T>(name: string, signal: AbortSignal, send: () => Promise<T>): Promise<T> {
-    const joining = this.joining.get(name) ?? { window: new SendWindow(JOINING), calls: 0 };
-    this.joining.set(name, joining);
+    const joining = getOrInsert(this.joining, name, () => ({ window: new SendWindow(JOINING), calls: 0 }));
     joining.calls++;
     try {
       return await joining.window.run({ requests: 1, bytes: 0, timeoutMs: Number.MAX_SAFE_INTEGER, signal }, send);
@@ -199,8 +198,6 @@ export class Locks {
   }
 
   private queueOf(name: string): LockQueue {
-    const queue = this.queues.get(name) ?? new LockQueue(this.channel, name, () => this.queues.delete(name));
-    this.queues.set(name, queue);
-    return queue;
+    return getOrInsert(this.queues, name, () => new LockQueue(this.channel, name, () => this.queues.delete(name)));
   }
 }

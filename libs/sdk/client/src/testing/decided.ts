@@ -17,6 +17,7 @@ import {
   createEpochTable,
   digest,
   epoch,
+  getOrInsert,
   memberIndex,
   millis,
   nodeId,
@@ -60,9 +61,7 @@ export const primitives: VerifierPrimitives = {
   ...verifierPrimitives('ed25519'),
   verifySignature: (key, message, signature) => {
     const asked = [key, message, signature].map(toHex).join(' ');
-    const verdict = verdicts.get(asked) ?? fastestEd25519().verify(key, message, signature);
-    verdicts.set(asked, verdict);
-    return verdict;
+    return getOrInsert(verdicts, asked, () => fastestEd25519().verify(key, message, signature));
   },
 };
 

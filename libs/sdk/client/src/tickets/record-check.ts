@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { nativeHash } from '@concordat/crypto';
+import { tryParseJson } from '@concordat/protocol';
 import { ENDS, resultDigest, type Ticket } from '@concordat/shared-state';
 import { SwarmError } from '../swarm/errors';
 import type { StoredOutcome } from './ticket-store';
@@ -51,15 +52,6 @@ export const withCheck = (record: StoredOutcome, originId: string, run: RunName)
 export const rechecked = (record: StoredOutcome): StoredOutcome =>
   record.check === undefined ? record : { ...record, check: checkOf(record.check.slice(0, HALF_DIGITS), record) };
 
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /**
  * Returns whether a record is the unchanged record of this run. Records of version 0.4.0 have no `check`, and a user's
  * own store may not keep it. Only the swarm's digest covers those.
@@ -68,5 +60,7 @@ export function isIntact(record: StoredOutcome, originId: string, run: RunName):
   const result: unknown = record.result ?? 'null';
   if (!ENDS.includes(record.outcome) || typeof result !== 'string') return false;
   if (typeof run.result === 'string' && resultDigest(nativeHash, record.result ?? '') !== run.result) return false;
-  return typeof record.check === 'string' ? record.check === checkOf(runHash(originId, run), record) : isJson(result);
+  return typeof record.check === 'string'
+    ? record.check === checkOf(runHash(originId, run), record)
+    : tryParseJson(result) !== undefined;
 }

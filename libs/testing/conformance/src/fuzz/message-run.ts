@@ -7,10 +7,12 @@ import {
   encodeMessage,
   equalBytes,
   errorMessage,
+  getOrInsert,
   isRejection,
   LayoutError,
   portableHash,
   toHex,
+  unlessError,
   unpackFrame,
   Writer,
   type Authentic,
@@ -50,13 +52,10 @@ function decodedMessage(bytes: Uint8Array, { limits }: GoldenSwarm): readonly [U
 }
 
 function decodedEnvelope(bytes: Uint8Array, { limits }: GoldenSwarm): readonly [Uint8Array, Uint8Array] | undefined {
-  try {
+  return unlessError(LayoutError, () => {
     const envelope = decodeEnvelope(nativeHash, bytes, limits);
     return [new Writer().raw(encodeEnvelopeBody(envelope)).short(envelope.signature).bytes(), bytes];
-  } catch (error) {
-    if (error instanceof LayoutError) return undefined;
-    throw error;
-  }
+  });
 }
 
 const formatVerdict = (verdict: Verified | Authentic | Rejection): string =>
@@ -91,8 +90,7 @@ export class MessageRun {
   }
 
   private verify({ sample: { name, sort, swarm }, bytes }: FuzzedMessage): void {
-    const counts = this.counts.get(name) ?? { made: 0, decoded: 0, accepted: 0 };
-    this.counts.set(name, counts);
+    const counts = getOrInsert(this.counts, name, () => ({ made: 0, decoded: 0, accepted: 0 }));
     counts.made++;
     const decoded = sort === 'message' ? decodedMessage(bytes, swarm) : decodedEnvelope(bytes, swarm);
     if (decoded !== undefined) {

@@ -1,5 +1,5 @@
 import { isAcceptableSignature, type Ed25519Backend } from '@concordat/crypto';
-import { toHex } from '@concordat/protocol';
+import { getOrInsert, toHex } from '@concordat/protocol';
 import { SignatureFuzzer, type SignatureKind } from './signatures';
 
 /** The result counts for one kind of fuzzed signature. */
@@ -26,8 +26,7 @@ export class SignatureRun {
 
   check(index: number): void {
     const { kind, accepted, publicKey, message, signature } = this.fuzzer.at(index);
-    const counts = this.counts.get(kind) ?? { made: 0, computed: 0, accepted: 0 };
-    this.counts.set(kind, counts);
+    const counts = getOrInsert(this.counts, kind, () => ({ made: 0, computed: 0, accepted: 0 }));
     counts.made++;
     if (publicKey.length === 32 && isAcceptableSignature(signature)) counts.computed++;
     if (accepted) counts.accepted++;

@@ -5,6 +5,7 @@ import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { evidenceId } from '@concordat/evidence';
 import { isNoteRefusal, NoteReader, type NoteContent, type NoteKind, type ThreatKind } from '@concordat/guards';
 import { BusRequestError } from '@concordat/nats';
+import { tryParseJson } from '@concordat/protocol';
 import { type AttackedSwarm } from './attacked-swarm';
 
 /** A reaction to the attack (evidence, a threat report, a response or a new leader), with the time since the attack started. */
@@ -116,12 +117,8 @@ export class AttackObserver {
     bytes: Uint8Array,
     listener: (content: NoteContent<K>, sender: string) => void,
   ): void {
-    let json: unknown;
-    try {
-      json = JSON.parse(Buffer.from(bytes).toString('utf8'));
-    } catch {
-      return;
-    }
+    const json = tryParseJson(Buffer.from(bytes).toString('utf8'));
+    if (json === undefined) return;
     const received = this.notes.read(kind, json);
     if (!isNoteRefusal(received)) listener(received.content, received.sender);
   }

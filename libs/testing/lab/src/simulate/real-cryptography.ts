@@ -1,4 +1,5 @@
 import { nativeHash, signatureSuite, type SignFunction } from '@concordat/crypto';
+import { getOrInsert } from '@concordat/protocol';
 import { type Cryptography } from '@concordat/simulator';
 
 /**
@@ -8,14 +9,8 @@ import { type Cryptography } from '@concordat/simulator';
 export function realCryptography(): Cryptography {
   const suite = signatureSuite('ed25519');
   const signers = new WeakMap<Uint8Array, SignFunction>();
-  const signerOf = (secret: Uint8Array): SignFunction => {
-    let signer = signers.get(secret);
-    if (signer === undefined) {
-      signer = suite.prepareSigner(secret);
-      signers.set(secret, signer);
-    }
-    return signer;
-  };
+  const signerOf = (secret: Uint8Array): SignFunction =>
+    getOrInsert(signers, secret, () => suite.prepareSigner(secret));
   return {
     hash: nativeHash,
     keys: {

@@ -1,4 +1,5 @@
 import {
+  getOrInsert,
   signMessage,
   type Digest,
   type MemberIndex,
@@ -83,11 +84,7 @@ export const withhold =
   (kinds: readonly MessageKind[], share: number): AdversaryMaker =>
   ({ random }) => {
     const kept = new WeakMap<Signed, boolean>();
-    const isKept = (message: Signed): boolean => {
-      const known = kept.get(message) ?? random.chance(share);
-      kept.set(message, known);
-      return known;
-    };
+    const isKept = (message: Signed): boolean => getOrInsert(kept, message, () => random.chance(share));
     return { divert: (message) => (kinds.includes(message.kind) && isKept(message) ? [] : [message]) };
   };
 
@@ -158,8 +155,7 @@ export const sometimes =
     const chosen = new WeakMap<Signed, boolean>();
     return {
       divert: (message, to) => {
-        const isChosen = chosen.get(message) ?? tools.random.chance(share);
-        chosen.set(message, isChosen);
+        const isChosen = getOrInsert(chosen, message, () => tools.random.chance(share));
         return isChosen ? adversary.divert(message, to) : [message];
       },
       observe: (message) => adversary.observe?.(message),

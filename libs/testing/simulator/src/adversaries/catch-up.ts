@@ -1,5 +1,6 @@
 import {
   createBatch,
+  getOrInsert,
   NULL_DIGEST,
   PAGES_CHUNK,
   signMessage,
@@ -83,17 +84,14 @@ export class BadSupplier implements Adversary {
    * STATUS.
    */
   private heightOf(message: Signed<Status>): Signed {
-    let claim = this.statuses.get(message.digest);
-    if (claim === undefined) {
+    return getOrInsert(this.statuses, message.digest, () => {
       this.claimsAhead = !this.claimsAhead;
       const sequence = (this.claimsAhead ? message.sequence + this.tools.random.between(1, 100) : 0) as Sequence;
       // Claim to have the batch and the decision of every listed slot.
       const flags = SLOT_FLAGS.batch | SLOT_FLAGS.decided;
       const slots = message.slots.filter((slot) => slot.sequence > sequence).map((slot) => ({ ...slot, flags }));
-      claim = signMessage(this.tools.signer, { ...message, sequence, slots });
-      this.statuses.set(message.digest, claim);
-    }
-    return claim;
+      return signMessage(this.tools.signer, { ...message, sequence, slots });
+    });
   }
 
   private falsify(message: Signed<DecidedSupply>): Signed {

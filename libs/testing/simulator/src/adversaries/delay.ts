@@ -1,4 +1,4 @@
-import type { MemberIndex, MessageKind, Signed } from '@concordat/protocol';
+import { getOrInsert, type MemberIndex, type MessageKind, type Signed } from '@concordat/protocol';
 import { ADVERSARY_INTERVAL_MS, type Adversary, type AdversaryTools } from './adversary';
 import { packetOf, type Packet } from '../world/packet';
 
@@ -26,8 +26,7 @@ export class Delayer implements Adversary {
 
   divert(message: Signed, to: MemberIndex): readonly Signed[] {
     if (!this.isHeld(message)) return [message];
-    const packet = this.packets.get(message) ?? packetOf(message);
-    this.packets.set(message, packet);
+    const packet = getOrInsert(this.packets, message, () => packetOf(message));
     this.held.push({ to, packet, left: this.acts });
     return [];
   }

@@ -1,17 +1,17 @@
 import {
-  createBatch,
+  getOrInsert,
   NULL_DIGEST,
   signMessage,
   type Batch,
   type Digest,
   type MemberIndex,
-  type Millis,
   type PrePrepare,
   type Signed,
   type Verified,
 } from '@concordat/protocol';
 import { othersOf, type Adversary, type AdversaryTools } from './adversary';
 import { packetOf } from '../world/packet';
+import { anotherBatch } from './linear/blocks';
 
 /**
  * Proposes two batches for one slot, one to each half of the other members. It adds matching votes, so that each half
@@ -59,12 +59,7 @@ export class EquivocatingLeader implements Adversary {
   }
 
   private twinOf(message: Signed<PrePrepare>, batch: Batch): Batch {
-    let twin = this.twins.get(message.digest);
-    if (twin === undefined) {
-      twin = createBatch(this.tools.hash, (batch.time + 1) as Millis, [...batch.envelopes].reverse());
-      this.twins.set(message.digest, twin);
-    }
-    return twin;
+    return getOrInsert(this.twins, message.digest, () => anotherBatch(this.tools, batch));
   }
 
   private propose(message: Signed<PrePrepare>, batch: Batch): Signed {
@@ -115,11 +110,6 @@ export class DoubleVoter implements Adversary {
 
   private digestsAt({ view, sequence }: Signed): Set<Digest> {
     const key = `${String(view)} ${String(sequence)}`;
-    let digests = this.digestsBySlot.get(key);
-    if (digests === undefined) {
-      digests = new Set([NULL_DIGEST]);
-      this.digestsBySlot.set(key, digests);
-    }
-    return digests;
+    return getOrInsert(this.digestsBySlot, key, () => new Set([NULL_DIGEST]));
   }
 }

@@ -1,4 +1,5 @@
 import {
+  getOrInsert,
   NULL_DIGEST,
   signMessage,
   type Digest,
@@ -35,12 +36,7 @@ export class NewViewLiar implements Adversary {
   }
 
   private once(message: Signed, make: () => Signed): Signed {
-    let forged = this.forged.get(message.digest);
-    if (forged === undefined) {
-      forged = make();
-      this.forged.set(message.digest, forged);
-    }
-    return forged;
+    return getOrInsert(this.forged, message.digest, make);
   }
 
   private hide({ view, sequence, stable, prepared, votes = [] }: Signed<ViewChange>): Signed {

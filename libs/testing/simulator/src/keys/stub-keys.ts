@@ -5,6 +5,7 @@ import {
   envelopeSigningBytes,
   equalBytes,
   assembleEnvelope,
+  getOrInsert,
   sharedStatementBytes,
   statementBytes,
   toHex,
@@ -224,15 +225,13 @@ export class StubSignatures {
   /** Returns true if an envelope's signature is valid. A gateway must have used its key of the given epoch. */
   verifyEnvelopeIn(committee: Committee, envelope: Envelope): boolean {
     const verdicts = envelope.signer.kind === 'client' ? this.verdicts : this.ringOf(committee).verdicts;
-    let verdict = verdicts.get(envelope.id);
-    if (verdict === undefined) {
+    return getOrInsert(verdicts, envelope.id, () => {
       const key = this.signerIn(committee, envelope);
-      verdict =
+      return (
         key !== undefined &&
-        this.scheme.verify(key, envelopeSigningBytes(this.swarm, envelope.bodyHash), envelope.signature);
-      verdicts.set(envelope.id, verdict);
-    }
-    return verdict;
+        this.scheme.verify(key, envelopeSigningBytes(this.swarm, envelope.bodyHash), envelope.signature)
+      );
+    });
   }
 
   /**
@@ -276,13 +275,10 @@ export class StubSignatures {
   }
 
   private ringOf(committee: Committee): Ring {
-    let ring = this.rings.get(committee.hash);
-    if (ring === undefined) {
+    return getOrInsert(this.rings, committee.hash, () => {
       const keys = committee.table.members.map(({ publicKey }) => this.known.get(toHex(publicKey)));
-      ring = { domain: { swarmId: this.swarm, tableHash: committee.hash }, keys, verdicts: new Map() };
-      this.rings.set(committee.hash, ring);
-    }
-    return ring;
+      return { domain: { swarmId: this.swarm, tableHash: committee.hash }, keys, verdicts: new Map() };
+    });
   }
 }
 

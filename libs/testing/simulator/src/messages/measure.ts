@@ -3,6 +3,7 @@ import {
   cheapestCertificateForm,
   encodeMessage,
   faultsTolerated,
+  getOrInsert,
   PROTOCOL_VERSION,
   type EngineName,
   type MessageKind,
@@ -75,19 +76,13 @@ class Tally implements Checker {
   private readonly sizes = new WeakMap<Signed, number>();
 
   sent(_member: number, _to: number, message: Signed): void {
-    const of = this.copies.get(message.kind) ?? { count: 0, bytes: 0 };
-    this.copies.set(message.kind, of);
+    const of = getOrInsert(this.copies, message.kind, () => ({ count: 0, bytes: 0 }));
     of.count++;
     of.bytes += this.sizeOf(message);
   }
 
   private sizeOf(message: Signed): number {
-    let size = this.sizes.get(message);
-    if (size === undefined) {
-      size = encodeMessage(message).length;
-      this.sizes.set(message, size);
-    }
-    return size;
+    return getOrInsert(this.sizes, message, () => encodeMessage(message).length);
   }
 }
 

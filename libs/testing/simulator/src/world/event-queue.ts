@@ -25,10 +25,6 @@ export class EventQueue<E> {
     return this.time;
   }
 
-  get size(): number {
-    return this.heap.length;
-  }
-
   /** Schedules `event` to happen after `delayMs`. */
   schedule(delayMs: number, event: E): void {
     const entry = { at: this.time + Math.max(0, delayMs), order: this.inserted++, event };

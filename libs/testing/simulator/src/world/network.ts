@@ -1,4 +1,4 @@
-import { isRejection, type MemberIndex } from '@concordat/protocol';
+import { getOrInsert, isRejection, type MemberIndex } from '@concordat/protocol';
 import type { EventQueue } from './event-queue';
 import type { SimulatorEvent } from './events';
 import type { CountedFault, FaultWitness } from '../schedules/fault-coverage';
@@ -200,12 +200,7 @@ export class SimulatedNetwork {
 
   private linkOf(from: MemberIndex, to: MemberIndex): { sent: number; arrived: number } {
     const key = from * LINKS_PER_MEMBER + to;
-    let link = this.links.get(key);
-    if (link === undefined) {
-      link = { sent: 0, arrived: 0 };
-      this.links.set(key, link);
-    }
-    return link;
+    return getOrInsert(this.links, key, () => ({ sent: 0, arrived: 0 }));
   }
 
   private matches(filter: MessageFilter, from: MemberIndex, to: MemberIndex, packet: Packet): boolean {

@@ -6,6 +6,7 @@ import {
   decodePayload,
   encodeMessage,
   Epochs,
+  getOrInsert,
   isRejection,
   provesItself,
   reject,
@@ -87,12 +88,7 @@ export class MessageVerifier {
 
   /** Returns the packet for a message, from the cache if possible. */
   packetOf(message: Signed): Packet {
-    let packet = this.packets.get(message);
-    if (packet === undefined) {
-      packet = packetOf(message);
-      this.packets.set(message, packet);
-    }
-    return packet;
+    return getOrInsert(this.packets, message, () => packetOf(message));
   }
 
   /**
@@ -101,8 +97,7 @@ export class MessageVerifier {
    */
   viewOf(epochs: Epochs, committee: Committee): VerifierView {
     const key = `${committee.hash}${epochs.newest.hash}`;
-    let view = this.views.get(key);
-    if (view === undefined) {
+    return getOrInsert(this.views, key, () => {
       const { hash, signatures } = this;
       // Copy the epochs, because the node keeps adding to its own instance.
       const known = new Epochs(hash, epochs.all[0]?.table ?? committee.table);
@@ -116,10 +111,8 @@ export class MessageVerifier {
         verifyAggregate: signatures.aggregateVerifierIn(known),
         verifyEnvelope: (envelope) => signatures.verifyEnvelopeIn(own, envelope),
       };
-      view = { context, limits: wireLimits(own.table) };
-      this.views.set(key, view);
-    }
-    return view;
+      return { context, limits: wireLimits(own.table) };
+    });
   }
 
   /** Decodes a packet's frame without verifying it. */

@@ -1,5 +1,6 @@
 import { Agent as HttpAgent, request as requestHttp } from 'node:http';
 import type * as Https from 'node:https';
+import { getOrInsert } from '@concordat/protocol';
 import { AnswerTooLargeError, ANSWER_BYTES_MAX, type TextResponse } from './answer-body';
 import { NoConnectionError } from './fetch-failure';
 import { onAbort } from '../waiting';
@@ -111,9 +112,7 @@ const agentsByCa = new Map<string, HttpAgent>();
 
 /** Returns the agent that trusts only these certificate authorities. The global `fetch` has no option for them. */
 function agentTrusting(ca: string): HttpAgent {
-  const agent = agentsByCa.get(ca) ?? new (https().Agent)({ ca, keepAlive: true, timeout: IDLE_MS });
-  agentsByCa.set(ca, agent);
-  return agent;
+  return getOrInsert(agentsByCa, ca, () => new (https().Agent)({ ca, keepAlive: true, timeout: IDLE_MS }));
 }
 
 /**

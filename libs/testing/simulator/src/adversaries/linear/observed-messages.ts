@@ -1,4 +1,5 @@
 import {
+  getOrInsert,
   rootOf,
   timeoutDigest,
   type Digest,
@@ -59,11 +60,6 @@ export class ObservedMessages {
       if (timeouts !== undefined) this.ends.set(timeouts.view, timeouts);
       this.advance(message.view);
     }
-  }
-
-  /** Returns an observed block by its digest, or undefined if it is unknown. */
-  block(digest: Digest): Signed<BlockProposal> | undefined {
-    return this.blocks.get(digest);
   }
 
   /** Returns the observed blocks of a view. */
@@ -142,9 +138,7 @@ export class ObservedMessages {
   }
 
   private timeoutsOf(view: View): Map<MemberIndex, Signed<Timeout>> {
-    const timeouts = this.timeouts.get(view) ?? new Map<MemberIndex, Signed<Timeout>>();
-    this.timeouts.set(view, timeouts);
-    return timeouts;
+    return getOrInsert(this.timeouts, view, () => new Map<MemberIndex, Signed<Timeout>>());
   }
 
   private advance(view: View): void {
