@@ -1,4 +1,3 @@
-import { usageError } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { duration, durationText, orDuration } from './duration';
 import { integer } from './options';
@@ -8,11 +7,9 @@ interface OldSpelling {
   readonly was: string;
   /** The parser of the old spelling, if it takes another unit. */
   readonly parse?: (text: string) => number;
-  /** True if a release accepted both spellings in one command line. The last one counts. */
-  readonly allowsBoth?: boolean;
 }
 
-/** An option that a release spelled differently. Both spellings store their value under the old name. */
+/** An option that a release spelled differently. Both spellings set the old name's value, so the last one counts. */
 export class RenamedOption extends Option {
   constructor(
     flags: string,
@@ -34,24 +31,14 @@ export function timeoutOption(description: string, minMs: number, maxMs: number,
   return defaultMs === undefined ? option : option.default(defaultMs, durationText(defaultMs));
 }
 
-function rejectBoth(command: Command, option: Option, old: Option): void {
-  const given = new Set<Option>();
-  for (const spelling of [option, old])
-    command.on(`option:${spelling.name()}`, () => {
-      if (given.add(spelling).size > 1)
-        throw usageError(`--${old.name()} is another spelling of --${option.name()}: pass only --${option.name()}.`);
-    });
-}
-
 /** Makes a command and its subcommands accept the old spelling of each RenamedOption, which no help lists. */
 export function addOldSpellings(command: Command): void {
   for (const option of command.options.filter((each) => each instanceof RenamedOption)) {
-    const { was, parse = option.parseArg, allowsBoth = false } = option.old;
+    const { was, parse = option.parseArg } = option.old;
     const old = new Option(was, option.description).makeOptionMandatory(option.mandatory).hideHelp();
     if (option.argChoices !== undefined) old.choices(option.argChoices);
     else if (parse !== undefined) old.argParser<unknown>(parse);
     command.addOption(old);
-    if (!allowsBoth) rejectBoth(command, option, old);
   }
   for (const below of command.commands) addOldSpellings(below);
 }

@@ -42,14 +42,15 @@ describe('the old spelling of an option', () => {
     ['lab simulate', '--members 4 7', '--nodes 4 7', { members: [4, 7] }],
     ['lab simulate', '--protocol hotstuff', '--engine hotstuff', { protocol: 'hotstuff' }],
     ['member prune --keep 1', '--data-dir a', '--data a', { dataDir: 'a' }],
-  ])('in `%s %s` means %s, and cannot be combined with it', async (line, was, now, values) => {
+  ])('in `%s %s` means %s', async (line, was, now, values) => {
     expect(await valuesOf(`${line} ${was}`)).toMatchObject(values);
     expect(await valuesOf(`${line} ${now}`)).toMatchObject(values);
-    await expect(valuesOf(`${line} ${was} ${now}`)).rejects.toThrow('is another spelling of');
   });
 
-  it('can be repeated, and combined where a release allowed that', async () => {
+  it('can be repeated or combined with the current spelling, and the last value counts', async () => {
     expect(await valuesOf('down --timeout-ms 1 --timeout-ms 2')).toMatchObject({ timeoutMs: 2 });
+    expect(await valuesOf('down --timeout-ms 1 --timeout 2s')).toMatchObject({ timeoutMs: 2000 });
+    expect(await valuesOf('up --engine pbft --protocol=hotstuff')).toMatchObject({ protocol: 'hotstuff' });
     expect(await valuesOf('bench --duration 1 --duration-s 2')).toMatchObject({ durationS: 2 });
   });
 

@@ -26,7 +26,7 @@ export function registerBench(program: Command, session: Session): void {
     )
     .option('--runs <n>', 'runs per scenario; medians are reported', integer(1, 100), 5)
     .addOption(
-      new RenamedOption('--duration <time>', 'duration of each run', { was: '--duration-s <s>', allowsBoth: true })
+      new RenamedOption('--duration <time>', 'duration of each run', { was: '--duration-s <s>' })
         .argParser(orDuration(1_000, positive(3600)))
         .default(5, '5s'),
     )
