@@ -39,8 +39,7 @@ async function main(args: readonly string[]): Promise<ExitCode> {
     env: process.env,
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
-    // On a terminal with zero width (`script`, some containers), the spinner would clear lines forever.
-    interactive: process.stderr.isTTY && process.stderr.columns > 0,
+    interactive: process.stderr.isTTY,
     outClosed: outClosed.signal,
     redirectWarnings,
     outIsTerminal: process.stdout.isTTY,

@@ -209,7 +209,7 @@ export const EXECUTION = [
   },
   {
     name: 'diverged-member-ends-epoch',
-    section: '3',
+    section: '6.6',
     rule: 'A member whose state differs at the end of an epoch reports that difference.',
     patches: [patch('member/reconfiguration', ' || this.checkpoints.hasDiverged', '')],
     killers: [test('consensus/member/checkpoints', 'halts at the end of an epoch without reaching an assertion')],

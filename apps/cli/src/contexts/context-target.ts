@@ -91,7 +91,7 @@ export class ContextTarget extends Target {
       throw new CliError(
         EXIT.usage,
         'OTHER_SWARM',
-        `${best.url} is a member of another swarm than that of the context ${name}: correct the context's addresses or its genesis.`,
+        `${best.url} is a member of another swarm than that of the context ${name}: correct the context's addresses or its genesis. After a restore, \`concordat client refresh\` does that for a client.`,
       );
     if (best?.result === 'silent')
       throw new CliError(

@@ -59,7 +59,7 @@ export function addHelp(program: Command): void {
   addGroups(program, COMMAND_GROUPS);
   program.addHelpText(
     'after',
-    "\nRun `concordat <command> --help` for a command's options and examples.\n`concordat help options` also lists the exit codes.",
+    "\nRun `concordat <command> --help` for a command's options and examples.\n`concordat help options` also lists the exit codes.\nThe manual's page 'Error codes' explains codes such as NO_SWARM.",
   );
 }
 

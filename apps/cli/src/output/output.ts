@@ -9,7 +9,7 @@ export interface Surroundings {
   readonly out: (text: string) => void;
   /** Writes to standard error. */
   readonly err: (text: string) => void;
-  /** True when standard error is a terminal that can show a spinner. */
+  /** True when standard error is a terminal. */
   readonly interactive: boolean;
   /** True when standard output is a terminal. Control characters in stored values must then be escaped. */
   readonly outIsTerminal?: boolean;
@@ -67,7 +67,8 @@ export class Output implements Reporter {
   progress(text: string): Progress {
     if (this.json) return { update: () => undefined, succeed: () => undefined, stop: () => undefined };
     const print = (line: string): void => this.surroundings.err(`${line}\n`);
-    if (this.surroundings.interactive) return startSpinner(text, print);
+    // On a terminal with zero width (`script`, some containers), the spinner would clear lines forever.
+    if (this.surroundings.interactive && process.stderr.columns > 0) return startSpinner(text, print);
     print(text);
     return { update: () => undefined, succeed: print, stop: () => undefined };
   }

@@ -58,7 +58,9 @@ function refuseInvalid({ before, after }: PolicyChange): void {
   const failure = validatePolicy(after);
   if (failure === undefined) return;
   const hasFewer = after.approvers.length < (before?.approvers.length ?? 0);
-  const advice = hasFewer ? '. To remove an approver, add another one or lower the rule in the same command' : '';
+  const advice = hasFewer
+    ? '. To remove an approver, add another one in the same command, or lower the rule if it stays above 0'
+    : '';
   throw new StateError(failure.error, failureMessage(failure) + advice, failure);
 }
 

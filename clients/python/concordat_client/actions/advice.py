@@ -43,7 +43,8 @@ class Advice(NamedTuple):
             flags = f"--requester {self.client} --executor {self.client} --approver APPROVER_ID --life {LIFE_DAYS}d"
             command = self._line(f"policy set {kind} {flags}")
             advice = (
-                f"The swarm's operators must run {command}, with the client id of an approver in place of APPROVER_ID"
+                f"The swarm's operators must run {command}, with the client id of an approver in place of APPROVER_ID. "
+                'If a policy exists that this client cannot see, they must add the client with "policy update" instead'
             )
         else:
             advice = (

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { configureGuard, GUARD_SETTINGS } from '@concordat/service';
+import { COMMON_DEFAULTS, configureGuard, GUARD_SETTINGS } from '@concordat/service';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { guardCredentials, type GuardCredentials } from './guard-credentials';
 import { openSwarmState } from './state-folder';
@@ -29,7 +29,7 @@ describe('generated credentials for guards (monitoring services)', () => {
     const { genesisFile, at } = scene('accepted');
     const { keyFile, appointmentFile } = at(Date.now());
     const env = { GENESIS_FILE: genesisFile, KEY_FILE: keyFile, APPOINTMENT_FILE: appointmentFile };
-    const addresses = { NATS_URL: 'nats://127.0.0.1:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
+    const addresses = { ...COMMON_DEFAULTS, NATS_URL: 'nats://127.0.0.1:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
     const { identity } = configureGuard(GUARD_SETTINGS, addresses, env, 'orchestrator');
     expect(identity.nodeId).toBe('orchestrator');
     expect(() => configureGuard(GUARD_SETTINGS, addresses, env, 'memory-logger')).toThrow(

@@ -93,7 +93,7 @@ export function withPolicyAdvice(thrown: unknown, kind: string, id: string, comm
   if (reason === 'ticket_key_hidden' || reason === 'ticket_key_held') return thrown;
   const advice =
     code === 'NO_POLICY'
-      ? `The swarm's operators must run \`${policyCommand(kind, id, command)}\`, with the client id of an approver in place of APPROVER_ID`
+      ? `The swarm's operators must run \`${policyCommand(kind, id, command)}\`, with the client id of an approver in place of APPROVER_ID. If a policy exists that this client cannot see, they must add the client with "policy update" instead`
       : `The policy must list ${id} as a requester and an executor, and other clients as approvers: the swarm's operators change it with \`${listingCommand(thrown as StateError, id, command)}\``;
   return new StateError(code, `${message.replace(/\.$/, '')}. ${advice}`, {
     reason,
