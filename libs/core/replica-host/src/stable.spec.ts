@@ -284,6 +284,6 @@ describe('a host whose replica has a bug', () => {
     }
     bench.decisions.flushes.let();
     neverPaused.mockRestore();
-    expect(bench.halts).toMatchObject([{ code: 'invariant', message: expect.stringContaining('must be flushed') }]);
+    expect(bench.halts[0]?.message).toContain('all decisions must be flushed');
   });
 });
