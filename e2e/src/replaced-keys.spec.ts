@@ -103,7 +103,7 @@ describe('a restricted agent whose key is replaced', () => {
     expect(shown).toContain(`replace the key of alpha/payer by the key ${key}`);
     expect(shown).not.toContain('warning');
     await expect(alpha.run('concordat state get jobs/1 --context ./payer-new')).rejects.toThrow(
-      'concordat change list',
+      'concordat operator change list',
     );
     await old.state.put('jobs/1', 'open');
   });
