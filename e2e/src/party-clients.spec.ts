@@ -231,9 +231,23 @@ describe('`client grant` at a party', () => {
     expect(await party.run('concordat lab req bft.prod.api.health --context ./bus')).toContain('acme');
   });
 
+  it('issues only the requested credential under its old name too', async () => {
+    await party.run('concordat party grant script --with-token');
+    const files = await party.run('ls script');
+    expect(files).toContain('token');
+    expect(files).not.toContain('nats');
+    expect(await party.run('concordat party grant --help')).toContain('also issues a token and an nkey by default');
+  });
+
+  it('suggests a revocation that uses the same context', async () => {
+    const [, revoke = ''] = /`(.+)`/.exec(await party.run('concordat client grant visitor --context .')) ?? [];
+    expect(revoke).toBe('concordat party revoke acme/visitor --context .');
+    expect(await party.run(revoke)).toContain('`concordat party free acme/visitor --context .`');
+  });
+
   it('can be undone with `client revoke`, which releases the name or names the command that works', async () => {
     await party.run('concordat client grant brief');
-    await expect(party.run('concordat client revoke brief')).rejects.toThrow('`concordat party revoke brief`');
+    await expect(party.run('concordat client revoke brief')).rejects.toThrow('party revoke brief --dir DIR`');
     await expect(party.run('concordat client revoke brief --dir .')).rejects.toThrow('`concordat party revoke`');
     await expect(party.run('concordat client grant brief --out again')).rejects.toThrow('already has access');
     await party.run('concordat client revoke acme/brief --context .');

@@ -82,6 +82,8 @@ function addGroups(parent: Command, groups: CommandGroups): void {
       if (command.name() in group) command.helpGroup(`${heading}:`);
     if (currentName !== undefined)
       command.addHelpText('after', `\nThis is an old name of \`concordat ${currentName}\`.`);
+    if (currentName === 'client grant')
+      command.addHelpText('after', 'Under this name, a party also issues a token and an nkey by default.');
     if (command.description() === '') command.description(`${help.summary}.`);
     command.summary(help.summary).addHelpText('after', examplesSection(help));
     if (help.subcommands !== undefined) addGroups(command, help.subcommands);

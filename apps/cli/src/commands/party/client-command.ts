@@ -1,6 +1,7 @@
 import { type ClientResult, isPartyDir, isProvisionedDir, type Sponsor, withSponsor } from '@concordat/provisioning';
 import { cellText, EXIT, type ExitCode, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
+import { contextFlagOf } from '../../contexts/selection';
 import { findSwarm } from '../../discovery/find-swarm';
 import { knownSwarms } from '../../discovery/known-swarms';
 import { type Session } from '../../session';
@@ -15,6 +16,8 @@ export interface NamedClient {
   readonly dir: string;
   readonly name: string;
   readonly fullName: string;
+  /** The arguments with which a suggested command selects the same swarm, at the same addresses. */
+  readonly selector: readonly string[];
 }
 
 /** The result of a command. All fields except `lines` and `exitCode` are printed with `--json`. */
@@ -60,6 +63,12 @@ export async function runForClient(
   const options = command.opts<SponsorOptions>();
   const context = new SponsorContext(command, session);
   const dir = await dirOf(options, context, session);
+  const contextName = contextFlagOf(command);
+  const selector = [
+    ...(dir === '.' ? [] : ['--dir', dir]),
+    ...(contextName === undefined ? [] : ['--context', contextName]),
+    ...Object.entries(options.member ?? {}).flatMap(([node, url]) => ['--member', `${node}=${url}`]),
+  ];
   const {
     lines,
     exitCode = EXIT.done,
@@ -67,7 +76,7 @@ export async function runForClient(
   } = await withSponsor({ ...options, dir, party, routeTo: context.routeTo }, async (sponsor) => {
     context.check(sponsor.genesis, dir);
     const fullName = `${sponsor.party}/${name}`;
-    const report = await work({ sponsor, dir, name, fullName });
+    const report = await work({ sponsor, dir, name, fullName, selector });
     const summary = output.json && sponsor.folder !== undefined ? summaryOf(sponsor.folder) : {};
     return { ...summary, party: sponsor.party, client: fullName, ...report };
   }).catch((thrown: unknown) => {

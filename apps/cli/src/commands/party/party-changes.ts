@@ -40,7 +40,10 @@ export function registerChanges(party: Command, session: Session): void {
   command('add', "Add a party's member, operator key and guards, and keep the threshold at least a majority.")
     .argument('<name>', 'name of the new party, after `concordat party trust`')
     .action(session.action((added: string, options: ChangeOptions) => approve({ ...options, added }, session)));
-  command('remove', "Remove a party's member, operator key and guards. For an approver, use `remove-person`.")
+  command(
+    'remove',
+    "Remove a party's member, operator key and guards. For an approver, use `concordat client remove-person`.",
+  )
     .argument('<name>', 'name of the party that leaves')
     .action(session.action((removed: string, options: ChangeOptions) => approve({ ...options, removed }, session)));
 }

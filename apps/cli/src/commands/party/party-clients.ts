@@ -122,7 +122,7 @@ async function warnIfOpen(
   if (warning !== undefined) output.warning(warning);
 }
 
-const dirFlag = (dir: string): string => (dir === '.' ? '' : ` --dir ${shellWord(dir)}`);
+const argumentsOf = ({ fullName, selector }: NamedClient): string => [fullName, ...selector].map(shellWord).join(' ');
 
 async function grant(client: NamedClient, options: ClientOptions, output: Output, command: Command): Promise<Report> {
   const { sponsor, name, fullName } = client;
@@ -131,7 +131,8 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
   const terms = limits && updatedTerms({ role: 'proposer', quota: {}, expires_at: null }, limits);
   // Scripts that use the command's old name rely on a token and an nkey.
   const isOldName = command.parent?.name() === 'party';
-  const issuesAll = isOldName && sponsor.folder !== undefined && terms === undefined;
+  const hasChosen = options.withToken === true || options.withNkey === true;
+  const issuesAll = isOldName && !hasChosen && sponsor.folder !== undefined && terms === undefined;
   const { withToken = issuesAll, withNkey = issuesAll } = options;
   const revoked = await releaseName(sponsor, name);
   await announcePoolCut(sponsor, 'this admission', output);
@@ -153,7 +154,7 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
       : []),
     `Give the directory ${out} to the client. Its ${isOldName ? 'context' : 'client context'} is ${context}.`,
     ...(options.request === undefined ? [] : ['The client puts its private key into that directory, as key.json.']),
-    ...(isOldName ? [] : [`To end its access, run \`concordat party revoke ${fullName}${dirFlag(client.dir)}\`.`]),
+    ...(isOldName ? [] : [`To end its access, run \`concordat party revoke ${argumentsOf(client)}\`.`]),
   ];
   return { ...result, context, lines };
 }
@@ -211,12 +212,8 @@ async function warningsAfter({ party, swarm }: Sponsor, { id, deferred }: Client
       ];
 }
 
-async function revoke(
-  { sponsor, dir, name, fullName }: NamedClient,
-  _options: ClientOptions,
-  output: Output,
-): Promise<Report> {
-  const selector = dirFlag(dir);
+async function revoke(client: NamedClient, _options: ClientOptions, output: Output): Promise<Report> {
+  const { sponsor, name, fullName } = client;
   const result = await revokeClient(sponsor, name);
   for (const warning of await warningsAfter(sponsor, result)) output.warning(warning);
   const lines = [
@@ -224,8 +221,8 @@ async function revoke(
     ...(result.id === undefined
       ? []
       : [
-          `Its data stays until you run \`concordat party free ${fullName}${selector}\`.`,
-          `To let it continue with a new key, run \`concordat client replace-key ${fullName}${selector}\`. A passkey needs a new invitation instead.`,
+          `Its data stays until you run \`concordat party free ${argumentsOf(client)}\`.`,
+          `To let it continue with a new key, run \`concordat client replace-key ${argumentsOf(client)}\`. A passkey needs a new invitation instead.`,
         ]),
   ];
   return { ...result, lines };

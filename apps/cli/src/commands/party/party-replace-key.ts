@@ -108,12 +108,12 @@ function handOver({ folder }: Sponsor, { name }: AdmittedClient, out: string, { 
 
 /** Returns what is left to do after the last approval. */
 function afterwards(
-  { sponsor, dir }: NamedClient,
+  { sponsor, selector }: NamedClient,
   client: AdmittedClient,
   out: string,
   options: ReplaceOptions,
 ): string {
-  const refresh = commandLine('client', 'refresh', client.name, '--out', out, ...(dir === '.' ? [] : ['--dir', dir]));
+  const refresh = commandLine('client', 'refresh', client.name, '--out', out, ...selector);
   const token = getsNewToken(sponsor, client) ? `run \`${refresh}\` for a new token or nkey, and ` : '';
   return `Once the change is applied, ${token}${handOver(sponsor, client, out, options)}`;
 }

@@ -67,8 +67,9 @@ const adviseParty =
   (thrown: unknown): never => {
     const isName = isFullName(client) || isFullName(`party/${client}`);
     if (!(thrown instanceof CliError) || thrown.exitCode === EXIT.done || thrown.exitCode === EXIT.absent) throw thrown;
-    const command = commandLine('party', verb, isName ? client : 'NAME');
-    const advice = `If you admitted this client, \`${command}\` needs only your member key.`;
+    // Without --dir, the suggested command could select another swarm that has a client of the same name.
+    const command = commandLine('party', verb, isName ? client : 'NAME', '--dir', 'DIR');
+    const advice = `If you admitted this client, \`${command}\` needs only the directory with your member key.`;
     throw new CliError(thrown.exitCode, thrown.code, `${thrown.message} ${advice}`, {
       cause: thrown.cause,
       details: thrown.details,
