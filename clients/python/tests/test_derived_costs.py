@@ -25,3 +25,6 @@ class DerivedCostTest(unittest.TestCase):
         command = "policy update money --add-requester ID --add-executor ID"
         self.assertIn(command, Advice("ID").about_policy(unlisted, "pay").message)
         self.assertIn("policy set", Advice("ID").about_policy(refusal("NOT_PERMITTED", "no"), "pay").message)
+
+    def test_the_advice_for_a_hidden_policy_is_to_update_it(self) -> None:
+        self.assertIn('"policy update"', Advice("ID").about_policy(refusal("NO_POLICY", "no"), "pay").message)

@@ -17,3 +17,14 @@ it.each([
   const unchained = blocks.flatMap((block) => block.split('\n').slice(0, -1)).filter((line) => !/(&&|\\)$/.test(line));
   expect(unchained).toEqual([]);
 });
+
+it("the chart's notes remove keys only after the members run and the export has succeeded", () => {
+  const notes = readFileSync(resolve(__dirname, '../../concordat/templates/NOTES.txt'), 'utf8');
+  const block = notes.split('\n\n').find((each) => DESTRUCTIVE.test(each));
+  expect(block?.split('\n')).toEqual([
+    expect.stringMatching(/rollout status statefulset.* &&$/),
+    expect.stringMatching(/setup secrets take .* &&$/),
+    expect.stringMatching(/delete secret .* &&$/),
+    expect.stringMatching(/--omit-offline-keys \| kubectl .* replace -f -$/),
+  ]);
+});

@@ -1,5 +1,8 @@
 import { CliError, type DocumentedCode, EXIT } from '@concordat/tooling';
 import { Output } from './output';
+import { startSpinner } from './spinner';
+
+jest.mock('./spinner');
 
 function printed(code: DocumentedCode, interactive: boolean, json = false): string {
   let text = '';
@@ -23,4 +26,18 @@ describe('the code of an error', () => {
     // @ts-expect-error a code that is not in the table does not compile
     expect(printed('\u001b[2J', true)).toBe('concordat: it failed.\n');
   });
+});
+
+it.each([
+  [0, 0, 'waiting\n'],
+  [80, 1, ''],
+])('progress in a terminal of %i columns starts %i spinners', (columns, spinners, lines) => {
+  const before = process.stderr.columns;
+  let text = '';
+  const write = (more: string): void => void (text += more);
+  jest.mocked(startSpinner).mockClear();
+  process.stderr.columns = columns;
+  new Output({ env: {}, interactive: true, out: write, err: write }, false).progress('waiting');
+  process.stderr.columns = before;
+  expect([jest.mocked(startSpinner).mock.calls.length, text]).toEqual([spinners, lines]);
 });

@@ -56,6 +56,11 @@ it.each([
   expect((advised as StateError).message).toContain(`\`concordat ticket policy ${words}\``);
 });
 
+it('advises to update, and not to replace, a policy that the client cannot see', () => {
+  const advised = withPolicyAdvice(new StateError('NO_POLICY', 'no'), 'pay', 'ID');
+  expect((advised as StateError).message).toMatch(/`concordat ticket policy set pay .+`.*cannot see.*"policy update"/);
+});
+
 describe.each([
   ['cannot be created', join(__filename, 'home'), 'not writable or cannot be created'],
   ['is not set', '', 'no home directory'],
