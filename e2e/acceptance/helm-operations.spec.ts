@@ -86,6 +86,12 @@ it('adds a member', async () => {
   expect(await healthyMembers(helm)).toHaveLength(5);
 });
 
+it("tries an agent's rights from its pod", async () => {
+  await helm.admitAgent();
+  await helm.change('state namespace jobs/ --writer node-0/payer');
+  expect((await helm.follow(guide("Try the agent's rights"))).trim()).toBe('open');
+});
+
 it('says in `helm test` which members are missing', async () => {
   await terminal.run(
     'helm get values prod -n swarms -o yaml > reinstall.yaml',
@@ -110,4 +116,11 @@ it('runs the provisioning Job again without the offline keys, and waits for a qu
 it('says in `helm test` that its token is missing', async () => {
   await helm.kubectl('delete secret prod-test-token');
   await expect(terminal.run(TEST)).rejects.toThrow('Set api.testTokenSecret');
+});
+
+it("removes the swarm's keys and volumes, and keeps the agent's", async () => {
+  await helm.follow(guide('Uninstall'));
+  const left = await helm.kubectl('get secrets,pvc -o name');
+  expect(left).not.toContain('prod-concordat');
+  expect(left).toContain('state-payer-0');
 });
