@@ -1,4 +1,4 @@
-import { isExactJson, isShallowJson, tryParseJson } from '@concordat/protocol';
+import { isExactJson, isShallowJson, unlessThrown } from '@concordat/protocol';
 import { z } from 'zod';
 import { ToolError } from './tool';
 
@@ -58,7 +58,10 @@ export function inputSchemaOf(input: z.ZodObject): InputSchema {
  * duplicate field name.
  */
 export function exactJsonIn(text: string): unknown {
-  return isShallowJson(Buffer.from(text)) && isExactJson(text) ? tryParseJson(text) : undefined;
+  // `isExactJson` also throws if the text is not JSON.
+  return unlessThrown((): unknown =>
+    isShallowJson(Buffer.from(text)) && isExactJson(text) ? JSON.parse(text) : undefined,
+  );
 }
 
 /**
