@@ -215,6 +215,30 @@ export const EXECUTION = [
     killers: [test('consensus/member/checkpoints', 'halts at the end of an epoch without reaching an assertion')],
   },
   {
+    name: 'lagging-pool-grows',
+    section: '3',
+    rule: 'A member that votes without executing drops old proposed envelopes from its pool.',
+    patches: [patch('member/checkpoints', 'if (lagging > context.ledger.executed)', 'if (lagging === Infinity)')],
+    killers: [
+      test(
+        'simulator/attack/stable-without-state',
+        'a pbft member keeps a bounded pool while its state transfer stalls',
+      ),
+    ],
+  },
+  {
+    name: 'lagging-pool-drops-own-envelope',
+    section: '3',
+    rule: 'A lagging member keeps the envelopes for which its own clients wait.',
+    patches: [patch('consensus/pool', ' && alsoFrom?.has(self) !== true', '')],
+    killers: [
+      test(
+        'consensus/member/checkpoints',
+        "bounds the pool of a member that votes without executing, and keeps its own clients' envelopes",
+      ),
+    ],
+  },
+  {
     name: 'unequal-checkpoints-counted',
     section: '3',
     rule: 'Only matching CHECKPOINTs count towards a stable checkpoint.',

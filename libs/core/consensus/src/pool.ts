@@ -307,6 +307,15 @@ export class Pool {
       if (entry.proposedAt !== undefined && entry.proposedAt <= sequence) this.queue(entry);
   }
 
+  /**
+   * Removes the envelopes that were proposed at `sequence` or earlier and count toward no member's share. Keeps those
+   * that a client has also sent to the member `self`, because that client waits for the outcome there.
+   */
+  dropProposedThrough(sequence: number, self: MemberIndex): void {
+    for (const [id, { origin, alsoFrom, proposedAt = Infinity }] of this.entries)
+      if (origin === undefined && proposedAt <= sequence && alsoFrom?.has(self) !== true) this.remove(id);
+  }
+
   /** Removes all envelopes that match the predicate. */
   removeWhere(isNeedless: (envelope: Envelope) => boolean): void {
     for (const [id, { envelope }] of this.entries) if (isNeedless(envelope)) this.remove(id);

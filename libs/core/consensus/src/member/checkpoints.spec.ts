@@ -1,4 +1,5 @@
 import {
+  type Authentic,
   type CheckpointContent,
   Committee,
   OBSERVER,
@@ -77,6 +78,21 @@ describe('checkpointing at a member', () => {
     for (const sender of [0, 2, 3]) checkpoint(member, sender, other);
     expect(member.takeEffects()).toContain('halt');
     expect(member.prePrepare('A', { sequence: 5 }).takeEffects()).toEqual([]);
+  });
+
+  it("bounds the pool of a member that votes without executing, and keeps its own clients' envelopes", () => {
+    const ahead = new Driver(1);
+    execute(ahead, 4);
+    const member = new Driver(1);
+    const [early, late] = ['X1', 'X2'].map((name) => member.batch(name).envelopes[0]);
+    member.submit(early as Authentic);
+    for (let sequence = 1; sequence <= 40; sequence++) {
+      member.prePrepare(`X${String(sequence)}`, { sequence });
+      if (sequence === 2) member.submit(late as Authentic);
+      if (sequence % 4 === 0) for (const sender of [0, 2, 3]) checkpoint(member, sender, ownContent(ahead), sequence);
+    }
+    const { windowSize } = testCommittee().table;
+    expect(member.replica.state()).toMatchObject({ executed: 0, stable: 40, poolEnvelopes: windowSize + 2 });
   });
 
   it('lets a member that lags behind the stable checkpoint vote on newer batches, but execute them only after catching up', () => {

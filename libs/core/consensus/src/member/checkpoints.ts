@@ -116,6 +116,9 @@ export class Checkpoints {
     if (own !== undefined) this.compare(certificate, own);
     this.setStable(certificate);
     this.snapshots.onStable(certificate);
+    // A member that fetches a state votes without executing. Its pool would otherwise keep every batch of that time.
+    const lagging = certificate.sequence - context.committee.table.windowSize;
+    if (lagging > context.ledger.executed) context.pool.dropProposedThrough(lagging, context.self);
     context.emit({ kind: 'persist', record: { kind: 'stable', certificate } });
     for (const own of [this.own, this.sent])
       for (const sequence of own.keys()) if (sequence < certificate.sequence) own.delete(sequence);
