@@ -177,3 +177,12 @@ describe("a batch while one member's backlog exceeds it", () => {
     expect(batchesUntilServed(pool)).toBe(0);
   });
 });
+
+it('a pool drops an old proposed envelope also after a view change, and keeps a newer one', () => {
+  const pool = poolOf();
+  pool.noteProposed(envelopeOf('old'), first);
+  pool.noteProposed(envelopeOf('new'), 2 as Sequence);
+  pool.unproposeAll();
+  pool.dropProposedThrough(first, self);
+  expect(pool.take(3 as Sequence, 10, 1 << 20).map(name)).toEqual(['new']);
+});

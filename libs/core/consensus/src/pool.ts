@@ -22,6 +22,8 @@ interface Entry {
   alsoFrom?: Set<MemberIndex>;
   /** The sequence at which the envelope was last proposed in the current view. Undefined if it is not proposed. */
   proposedAt: Sequence | undefined;
+  /** Like `proposedAt`, but in any view. */
+  lastProposedAt: Sequence | undefined;
   /** Undefined if the envelope was added before the replica started. */
   readonly addedAt: Millis | undefined;
 }
@@ -308,12 +310,12 @@ export class Pool {
   }
 
   /**
-   * Removes the envelopes that were proposed at `sequence` or earlier and count toward no member's share. Keeps those
+   * Removes the envelopes that were last proposed at `sequence` or earlier and count toward no member's share. Keeps those
    * that a client has also sent to the member `self`, because that client waits for the outcome there.
    */
   dropProposedThrough(sequence: number, self: MemberIndex): void {
-    for (const [id, { origin, alsoFrom, proposedAt = Infinity }] of this.entries)
-      if (origin === undefined && proposedAt <= sequence && alsoFrom?.has(self) !== true) this.remove(id);
+    for (const [id, { origin, alsoFrom, lastProposedAt = Infinity }] of this.entries)
+      if (origin === undefined && lastProposedAt <= sequence && alsoFrom?.has(self) !== true) this.remove(id);
   }
 
   /** Removes all envelopes that match the predicate. */
@@ -361,7 +363,14 @@ export class Pool {
 
   private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {
     const { priority } = envelope.summary;
-    const entry: Entry = { envelope, priority, origin, proposedAt: undefined, addedAt: this.now };
+    const entry: Entry = {
+      envelope,
+      priority,
+      origin,
+      proposedAt: undefined,
+      lastProposedAt: undefined,
+      addedAt: this.now,
+    };
     this.entries.set(envelope.id, entry);
     this.common.add(envelope.id);
     this.queue(entry);
@@ -378,6 +387,7 @@ export class Pool {
   private propose(entry: Entry, sequence: Sequence): void {
     this.dequeue(entry);
     entry.proposedAt = sequence;
+    entry.lastProposedAt = sequence;
     this.common.add(entry.envelope.id);
   }
 

@@ -94,6 +94,14 @@ describe('proposal lookup', () => {
     expect(oldest.oldestWaiting()).toBeUndefined();
   });
 
+  it('returns the oldest pending proposal behind many envelopes that have left the pool', () => {
+    const seen = new Proposals({ seenMax: 1_000, waitersMax: 10 });
+    for (let nonce = 100; nonce < 400; nonce++) seen.track(clientEnvelope(5, nonce, 'dropped'));
+    seen.track(waiting);
+    const oldest = new ProposalLookup(seen, decisions, (id) => (id === waiting.id ? someProgress : undefined));
+    expect(oldest.oldestWaiting()).toBe('n1:2:9');
+  });
+
   it('returns the stored result for requests that were executed, but not for different requests that reuse their nonce', async () => {
     expect(await lookup.executionOf(client)).toMatchObject({ envelopeIndex: 1, outcomes: Uint8Array.of(0, 3, 1) });
     expect(await lookup.executionOf(clientEnvelope(1, 40, 'other', 'c1', 'c2'))).toBeUndefined();

@@ -136,12 +136,6 @@ export function settledRequest(
   };
 }
 
-/**
- * The number of tracked envelopes that `oldestWaiting` examines, oldest first. The search skips envelopes that have
- * expired and left the pool. It misses the longest-waiting envelope only if it has to skip this many older ones.
- */
-const EXAMINED_MAX = 256;
-
 /** Returns the proposer name that the signer declared or, if it is empty, the id of the signer. */
 export const proposerOf = (signerKey: string, proposer: string): string =>
   proposer === '' ? signerKey.slice(2) : proposer;
@@ -182,7 +176,8 @@ export class ProposalLookup {
 
   /** Returns the id of the proposal that has waited longest at this member, or undefined if none is waiting. */
   oldestWaiting(): string | undefined {
-    for (const { id, signerKey, firstNonce, acceptedView } of this.proposals.oldest(EXAMINED_MAX)) {
+    for (const { id, signerKey, firstNonce, acceptedView } of this.proposals.oldest()) {
+      // Skips envelopes that have left the pool without being executed here, as during a state transfer.
       if (this.progressOf(id) === undefined) continue;
       const name = signerKey.slice(2);
       const signer: Signer =

@@ -227,13 +227,9 @@ export class Proposals {
     for (const submission of this.submissions.values()) this.settle(submission, undefined);
   }
 
-  /** Yields up to `limit` tracked envelopes, oldest first. Some of them may no longer be in the pool. */
-  *oldest(limit: number): Generator<SeenEnvelope & { readonly signerKey: string }> {
-    let left = limit;
-    for (const entry of this.seen.values()) {
-      if (left-- <= 0) return;
-      yield entry;
-    }
+  /** Returns the tracked envelopes, oldest first. Some of them may no longer be in the pool. */
+  oldest(): Iterable<SeenEnvelope & { readonly signerKey: string }> {
+    return this.seen.values();
   }
 
   /** Returns the signer's envelopes that contain the nonce, in order of arrival. */
