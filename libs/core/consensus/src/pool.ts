@@ -310,8 +310,8 @@ export class Pool {
   }
 
   /**
-   * Removes the envelopes that were last proposed at `sequence` or earlier and count toward no member's share. Keeps those
-   * that a client has also sent to the member `self`, because that client waits for the outcome there.
+   * Removes the envelopes that were last proposed at `sequence` or earlier and count toward no member's share. Keeps
+   * those that a client has also sent to the member `self`, because that client waits for the outcome there.
    */
   dropProposedThrough(sequence: number, self: MemberIndex): void {
     for (const [id, { origin, alsoFrom, lastProposedAt = Infinity }] of this.entries)
