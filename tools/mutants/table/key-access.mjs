@@ -54,7 +54,7 @@ const ROWS = [
     'poll-outlasts-revocation',
     'A member checks the caller again before it responds to a read.',
     ['service/access/access-watch', 'isRead && ', 'false && '],
-    [ACCESS, NO_LATER_DATA],
+    ['service/access/access-watch', 'withholds the result of a read'],
   ],
   [
     'socket-sends-after-revocation',
