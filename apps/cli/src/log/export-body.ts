@@ -1,8 +1,9 @@
-import { closeSync, openSync, readSync, realpathSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DraftFile, temporaryName } from '@concordat/files';
 import { writing } from '@concordat/tooling';
+import { fileToReplace } from '../output/replaced-file';
 
 /** Exports contain the arguments of tickets, so only the owner may read them. */
 const EXPORT_MODE = 0o600;
@@ -61,7 +62,7 @@ export class ExportBody {
         writing(path, () => file.write(chunk));
         at += chunk.length;
       }
-      if (target !== undefined) writing(path, () => this.beforeReplacing?.(target, header));
+      if (target !== undefined) this.beforeReplacing?.(target, header);
       writing(path, () => file.commit());
     } finally {
       writing(path, () => file.close());
@@ -81,15 +82,6 @@ export class ExportBody {
     });
   }
 }
-
-/** Returns the regular file that an export to `path` creates or replaces, or undefined for a pipe or device. */
-const fileToReplace = (path: string): string | undefined =>
-  writing(path, () => {
-    const existing = statSync(path, { throwIfNoEntry: false });
-    if (existing === undefined) return path;
-    if (existing.isDirectory()) throw new Error('EISDIR');
-    return existing.isFile() ? realpathSync(path) : undefined;
-  });
 
 /** A pipe or device cannot be replaced, so it receives the parts directly. */
 function openDevice(path: string): Pick<DraftFile, 'write' | 'commit' | 'close'> {

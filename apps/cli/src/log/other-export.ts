@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { logHeaderIn } from '@concordat/client/internal';
-import { isMissing, renameFile, systemCode } from '@concordat/files';
+import { isMissing, systemCode } from '@concordat/files';
 import { type Output } from '../output/output';
+import { keepAsOld } from '../output/replaced-file';
 import { jsonValuesIn } from './json-values';
 
 /**
@@ -9,10 +9,7 @@ import { jsonValuesIn } from './json-values';
  * the file may be the only copy of the old one.
  */
 export function keepOtherExport(file: string, header: string, output: Output): void {
-  if (!mayBeOtherExport(file, header)) return;
-  const kept = `${file}.${randomBytes(6).toString('hex')}.old`;
-  renameFile(file, kept);
-  output.warning(`${file} may be the only export of another log or swarm, so it is kept as ${kept}.`);
+  if (mayBeOtherExport(file, header)) keepAsOld(file, 'the only export of another log or swarm', output);
 }
 
 function mayBeOtherExport(file: string, header: string): boolean {

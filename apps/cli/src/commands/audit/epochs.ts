@@ -1,9 +1,12 @@
+import type { EpochChainJson } from '@concordat/client/internal';
 import { type Epochs } from '@concordat/protocol';
-import { epochsIn, EXIT, fetchChain, readGenesisFile, renderTable, writeOut } from '@concordat/tooling';
+import { epochsIn, EXIT, fetchChain, readChain, readGenesisFile, renderTable, writeOut } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { maxEpochAgeOption } from '../../arguments/options';
 import { apiOf } from '../../member-api';
+import { type Output } from '../../output/output';
+import { fileToReplace, keepAsOld } from '../../output/replaced-file';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 
 interface EpochsOptions extends ServerOptions {
@@ -31,11 +34,28 @@ export function registerEpochs(program: Command, session: Session): void {
         const genesis = readGenesisFile(options.genesis);
         const chain = await fetchChain(apiOf(options, session), genesis, options.maxEpochAge);
         const epochs = epochsIn(chain, genesis);
-        if (options.out !== undefined) writeOut(options.out, `${JSON.stringify(chain, undefined, 2)}\n`);
+        if (options.out !== undefined) saveChain(options.out, chain, session.output);
         session.output.result(chain, () => describeEpochs(epochs));
         return EXIT.done;
       }),
     );
+}
+
+/** Keeps the chain of another swarm, because after a restore no member can send it again. */
+function saveChain(path: string, chain: EpochChainJson, output: Output): void {
+  const file = fileToReplace(path);
+  if (file !== undefined && isOtherChain(file, chain)) keepAsOld(file, 'the only epoch chain of another swarm', output);
+  writeOut(path, `${JSON.stringify(chain, undefined, 2)}\n`);
+}
+
+function isOtherChain(file: string, { format, swarm_id }: EpochChainJson): boolean {
+  try {
+    const earlier = readChain(file) as Partial<EpochChainJson> | null;
+    return earlier?.format === format && earlier.swarm_id !== swarm_id;
+  } catch {
+    // The file is missing or is not JSON.
+    return false;
+  }
 }
 
 const describeEpochs = ({ all }: Epochs): string =>

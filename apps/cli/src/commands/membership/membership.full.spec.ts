@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EPOCH_CHAIN_FORMAT } from '@concordat/client/internal';
 import { Membership } from '@concordat/consensus';
@@ -356,5 +356,25 @@ describe("the CLI's membership commands", () => {
       exitCode: EXIT.no,
       err: expect.stringContaining('does not match the genesis') as string,
     });
+  });
+
+  const otherChain = JSON.stringify({ format: EPOCH_CHAIN_FORMAT, swarm_id: '00'.repeat(32), changes: [] });
+
+  it.each([
+    ['keeps the chain of another swarm', otherChain, 'chain.json', [otherChain]],
+    ['keeps the chain of another swarm behind a link', otherChain, 'link.json', [otherChain]],
+    ['replaces an empty file', '', 'chain.json', []],
+    ['replaces other JSON', 'null', 'chain.json', []],
+  ])('`epochs --out` %s, and replaces its own chain', async (_, earlier, name, kept) => {
+    const folder = mkdtempSync(file('chains-'));
+    const read = (each: string) => readFileSync(join(folder, each), 'utf8');
+    writeFileSync(join(folder, 'chain.json'), earlier);
+    symlinkSync('chain.json', join(folder, 'link.json'));
+    const first = await ask('epochs', '--out', join(folder, name));
+    expect(await ask('epochs', '--out', join(folder, name))).toMatchObject({ exitCode: EXIT.done, err: '' });
+    const old = readdirSync(folder).filter((each) => each.endsWith('.old'));
+    expect(old.map(read)).toEqual(kept);
+    expect(first.err.match(/chain\.json\.\w+\.old/g) ?? []).toEqual(old);
+    expect(JSON.parse(read('chain.json'))).toMatchObject({ changes: [{ table: { epoch: 1 } }] });
   });
 });
