@@ -9,12 +9,14 @@ import { ROOT } from './testing/swarm';
 const FOR_CONTAINERS = /^(docker|kubectl) /;
 /** These lines replace a local swarm. e2e/acceptance/deployments/up.ts runs them. */
 const FOR_LOCAL_SWARM = /^concordat (up|down)\b/;
+/** e2e/installed/local-restore.spec.ts runs this line. */
+const FOR_PROTECTED_FUNCTIONS = /^cp -r old\/approvals /;
 
 const lines = ['alerts.md', 'backup.md']
   .flatMap((page) =>
     shellLinesIn(readFileSync(join(ROOT, 'docs/operating', page), 'utf8')).map((line) => ({ ...line, page })),
   )
-  .filter(({ text }) => !FOR_CONTAINERS.test(text) && !FOR_LOCAL_SWARM.test(text));
+  .filter(({ text }) => ![FOR_CONTAINERS, FOR_LOCAL_SWARM, FOR_PROTECTED_FUNCTIONS].some((each) => each.test(text)));
 
 describe('the shell commands in the runbook and the backup guide', () => {
   it('are extracted from code blocks, prose and tables', () => {
