@@ -1,3 +1,4 @@
+import { setImmediate as nextTask } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { until } from '@concordat/until';
@@ -21,14 +22,12 @@ describe('a NATS service, which a member stops whenever it is not ready', () => 
     };
     try {
       const metadata = await startAndStop();
-      await until(
-        "the collection of the service's metadata",
-        () => {
-          collectGarbage();
-          return metadata.deref() === undefined;
-        },
-        10_000,
-      );
+      await until("the collection of the service's metadata", async () => {
+        // A WeakRef keeps its target alive until the task ends that created or read it.
+        await nextTask();
+        collectGarbage();
+        return metadata.deref() === undefined;
+      });
       expect(bus.status()).toBe('connected');
     } finally {
       await bus.close();
