@@ -2,7 +2,7 @@ import { type PeerState } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { Committee, memberIndex, millis, sequence, view } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
-import { SwarmWatch } from './swarm-watch';
+import { type Earlier, SwarmWatch } from './swarm-watch';
 
 const AT = 1_700_000_000_000;
 
@@ -59,6 +59,18 @@ describe('peer health tracking after a membership change renumbers the members',
   it("treats a peer as healthy until the peer's last heartbeat from before the change times out", () => {
     expect(statesAt(AT + 1_000, [])).toEqual(['n1 healthy', 'n2 healthy', 'n3 unreachable']);
     expect(statesAt(AT + 1_001, [])).toEqual(['n1 healthy', 'n2 unreachable', 'n3 unreachable']);
+  });
+
+  it('still reaches a quorum after an epoch that ended before any heartbeat arrived', () => {
+    const watchAfter = (earlier: Earlier, now: number) =>
+      new SwarmWatch(
+        () => ({ ...fake.state(), peers: [] }),
+        () => millis(now),
+        { committee: next, self: memberIndex(0), silenceMaxMs: 1_000, lagMax: 8 },
+        earlier,
+      );
+    const { observed } = watchAfter({ committee, peers: [peer(0), peer(2), peer(3)] }, AT);
+    expect([1_000, 1_001].map((ms) => watchAfter(observed, AT + ms).reachesQuorum)).toEqual([true, false]);
   });
 
   it('keeps the broken links that were reported between remaining members, and forgets links to removed members', () => {

@@ -54,13 +54,13 @@ export class SwarmWatch {
     this.seen = undefined;
   }
 
-  /** The current state of the peers, to be passed to the SwarmWatch of the next epoch. */
+  /** The peers for the SwarmWatch of the next epoch, including earlier ones: an epoch can end between two heartbeats. */
   get observed(): Earlier {
-    return { committee: this.options.committee, peers: this.state().peers };
+    return { committee: this.options.committee, peers: this.look().peers };
   }
 
   /**
-   * Returns the replica's state, plus peers known from the previous epoch, so that a recently active peer does not
+   * Returns the replica's state, plus peers known from earlier epochs, so that a recently active peer does not
    * appear unreachable just because an epoch began.
    */
   private look(): ReplicaState {
