@@ -26,11 +26,12 @@ describe("the approvers' page of `concordat up`", () => {
     const { link, client } = await run('party invite alice');
     // Some password managers lack this method.
     await phone.page.addInitScript('delete window.AuthenticatorAttestationResponse?.prototype.getPublicKey');
+    // A route that is added during a navigation to another site can miss the new page's requests.
+    await phone.page.route('**/enrol', (route) => route.fetch().then(() => route.abort()), { times: 1 });
     await phone.open(String(link).replace('localhost', '127.0.0.1'));
     await phone.sees('Passkeys do not work at this address');
     await phone.audit('address');
     await phone.tap('Continue at localhost', 'link');
-    await phone.page.route('**/enrol', (route) => route.fetch().then(() => route.abort()), { times: 1 });
     await phone.tap('Create passkey');
     await phone.sees('There is no connection');
     await phone.tap('Try again');
