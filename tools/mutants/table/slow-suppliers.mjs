@@ -86,6 +86,18 @@ export const SLOW_SUPPLIERS = [
     killers: [test('member/transfer/catch-up', 'leaves a silent peer after one tick')],
   },
   {
+    name: 'lost-range-causes-back-off',
+    section: '10',
+    rule: 'The timeout shrinks when a probe overtakes a range quickly.',
+    patches: [patch('member/transfer/decided-fetch', 'this.request?.probeTicks ?? ', '')],
+    killers: [
+      test(
+        'member/transfer/catch-up',
+        'keeps a short timeout on a fast link that loses decisions, although one peer is silent',
+      ),
+    ],
+  },
+  {
     name: 'liar-causes-back-off',
     section: '10',
     rule: 'The silence of f suppliers does not delay the request to another.',

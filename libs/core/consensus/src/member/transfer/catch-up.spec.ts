@@ -279,6 +279,11 @@ describe('the back-off of requests for decisions', () => {
     expect(catchUp((peer) => (peer === 0 ? Infinity : 0)).elapsedMs).toBeLessThan(800);
   });
 
+  it('keeps a short timeout on a fast link that loses decisions, although one peer is silent', () => {
+    let sent = 0;
+    expect(catchUp((peer) => (peer === 0 || ++sent % 7 === 0 ? Infinity : 0)).elapsedMs).toBeLessThan(10_000);
+  });
+
   it('asks an honest peer at once, although a silent peer has long claimed to be ahead', () => {
     const aheadAt = (nowMs: number): number[] => (nowMs < 6600 ? [0] : [0, 2]);
     expect(catchUp((peer) => (peer === 0 ? Infinity : 0), aheadAt).elapsedMs).toBeLessThan(6600 + 800);

@@ -13,6 +13,8 @@ interface RangeRequest {
   readonly from: Sequence;
   ageTicks: number;
   pauseTicksMax: number;
+  /** The response time of the probe that overtook the range. */
+  probeTicks?: number;
   /** The last probe: a request for the first missing decisions only. */
   probe: { readonly length: number; readonly through: number } | undefined;
 }
@@ -60,7 +62,8 @@ export class DecidedFetch {
   takeCompletion(): boolean {
     if (this.through === 0 || this.context.ledger.executed < this.through) return false;
     this.through = 0 as Sequence;
-    this.backoff.onCompleted(this.request?.pauseTicksMax ?? 0);
+    // The pause of a lost range consists of timeouts, so it says nothing about the link.
+    this.backoff.onCompleted(this.request?.probeTicks ?? this.request?.pauseTicksMax ?? 0);
     this.endRequest();
     return true;
   }
@@ -78,6 +81,7 @@ export class DecidedFetch {
     const isProbed = node !== undefined && this.tried.has(node) && sequence === this.triedAfter + 1;
     if (node !== request.node) {
       if (isProbed) this.through = sequence;
+      if (isProbed && node === this.awaited?.node) request.probeTicks = this.pause.ticks - this.pause.askedAt;
     } else if (node !== this.awaited?.node) {
       // The range was not lost, so the timeout was too short.
       this.backoff.grow();
