@@ -17,6 +17,9 @@ const RUNS_MAX = 25;
 /** The idle worker processes, each with its number of runs. @type {{ child: ChildProcess, runs: number }[]} */
 const idle = [];
 
+/** Returns true if a suite has failed outside its tests. @param {TestRun} run */
+const hasSuiteFault = ({ suites }) => suites.some(({ fault }) => fault !== undefined);
+
 function startWorker() {
   const child = fork(fileURLToPath(new URL('jest-child.cjs', import.meta.url)), {
     cwd: ROOT,
@@ -38,8 +41,8 @@ export async function runJest(patches, files, pattern) {
   const used = idle.pop();
   if (used?.child.connected) {
     const run = await runIn(used, request);
-    // An earlier mutant's failed test can leave work behind, whose error ends the worker during this run.
-    if (used.child.exitCode === null) return run;
+    // An earlier mutant's failed test can leave work behind, whose error ends the worker or fails this suite.
+    if (used.child.exitCode === null && !hasSuiteFault(run)) return run;
   }
   return runIn(startWorker(), request);
 }
@@ -51,7 +54,7 @@ function runIn(worker, request) {
     const end = (/** @type {TestRun} */ run) => {
       clearTimeout(timer);
       child.removeAllListeners();
-      if (run.fault !== undefined || ++worker.runs >= RUNS_MAX) child.kill('SIGKILL');
+      if (run.fault !== undefined || hasSuiteFault(run) || ++worker.runs >= RUNS_MAX) child.kill('SIGKILL');
       else idle.push(worker);
       done(run);
     };
