@@ -1,4 +1,4 @@
-import { patch, test } from './build.mjs';
+import { liar, patch, seeds, test } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
@@ -95,6 +95,23 @@ export const SLOW_SUPPLIERS = [
         'member/transfer/catch-up',
         'keeps a short timeout on a fast link that loses decisions, although one peer is silent',
       ),
+      seeds(100, ['wait'], {
+        ...liar(1, 'false-status'),
+        // The small window makes the lagging member reject decisions that arrive out of order.
+        checkpointInterval: 2,
+        windowSize: 4,
+        durationMs: 1000,
+        workload: {
+          clients: 1,
+          envelopes: 100,
+          requestsMax: 1,
+          duplicateRate: 0,
+          reuseRate: 0,
+          shortDeadlineRate: 0,
+          gatewayRate: 0,
+        },
+        faults: [{ kind: 'crash', atMs: 20, member: 0, point: 'now', downMs: 900 }],
+      }),
     ],
   },
   {
