@@ -96,6 +96,14 @@ describe("a client's new key", () => {
     expect(bench.state.scopeOf(idOf('renewed')).client).toBe(idOf('agent'));
   });
 
+  it('acts under its own id, without the rights and limits of the client, once a member has it', () => {
+    bench.run('operator', { op: 'set_namespace', prefix: 'prod/', writers: [idOf('agent')] });
+    replace();
+    bench.nextEpoch(['n0', 'n1', 'n2', 'renewed']);
+    expect(bench.put('renewed', 'prod/a')).toMatchObject({ reason: 'not_writer', params: { caller: idOf('renewed') } });
+    expect(bench.put('renewed', 'b').error).toBeUndefined();
+  });
+
   it('keeps its id when its party changes its terms, which the old key cannot do', () => {
     replace();
     expect(bench.admit('n0', 'renewed', { name: 'agent', role: 'reader' })).toMatchObject({

@@ -56,6 +56,14 @@ describe('simulations in which parties admit clients with roles and quotas', () 
     TIMEOUT_MS,
   );
 
+  it(
+    'violate no invariant if a later key of a client becomes the key of a member',
+    () => {
+      expect(runSchedule(637855595, { admittedClients: true, engine: 'hotstuff' }).report).toBe('');
+    },
+    TIMEOUT_MS,
+  );
+
   it.each(['pbft', 'hotstuff'] as const)(
     'upgrade a swarm from protocol 3 while all workloads run, with %s',
     (engine) => {

@@ -117,6 +117,11 @@ export class ClientModel {
     return this.clients.get(this.laterKeys.get(keyId) ?? keyId);
   }
 
+  /** Returns the client as which a key acts. A key that has entered the member table acts as no client (Spec §17.2). */
+  clientActingWith(keyId: string): AdmittedClient | undefined {
+    return this.reserved.has(keyId) ? undefined : this.clientWithKey(keyId);
+  }
+
   isRestricted(id: string): boolean {
     return this.clients.get(id)?.role === 'restricted';
   }

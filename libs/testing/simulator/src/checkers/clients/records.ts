@@ -60,7 +60,7 @@ export class RecordChecker {
   private groupsOf(owner: string | undefined, census: Census): Group[] {
     const { model } = this;
     if (owner === undefined) return [{ kind: 'pool', name: POOL, max: Infinity }];
-    const client = model.clientWithKey(owner);
+    const client = model.clientActingWith(owner);
     if (client?.state === 'admitted' && (client.key_id ?? client.id) === owner && model.parties.includes(client.party))
       return [
         { kind: 'client', name: client.id, max: quotaOf(model, census, client.id, 'records') },

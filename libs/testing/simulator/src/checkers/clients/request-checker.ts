@@ -157,7 +157,7 @@ export class RequestChecker {
     const isOperator = operators.some(isOwn);
     const continues = request.op === 'free_client' && this.model.clients.get(request.id)?.freeing === true;
     const isLoneOperator = isOperator && operatorThreshold > 1;
-    const id = this.model.clientWithKey(keyId)?.id ?? keyId;
+    const id = this.model.clientActingWith(keyId)?.id ?? keyId;
     const hasOperatorRights = isLoneOperator ? continues : isOperator;
     return { id, keyId, party, isOperator, isLoneOperator, hasOperatorRights };
   }
