@@ -95,8 +95,8 @@ async function simulate(options: SimulateOptions, session: Session): Promise<Exi
   const report = await runSimulation(
     { engine, clients, firstSeed, count, minutes: options.minutes, jobs: options.jobs },
     progress,
+    (message) => session.output.warning(message),
   );
-  progress.stop();
   session.output.result(report, () => describeSimulation(report));
   return holds(report) ? EXIT.done : EXIT.no;
 }

@@ -29,8 +29,10 @@ export interface SimulationPlan {
   readonly jobs: number;
 }
 
+type Warn = (message: string) => void;
+
 /** Runs the schedules of a plan, and reduces the first one that fails. Rejects with a CliError if a worker exits. */
-export async function runSimulation(plan: SimulationPlan, progress: Progress): Promise<SimulateReport> {
+export async function runSimulation(plan: SimulationPlan, progress: Progress, warn: Warn): Promise<SimulateReport> {
   const { engine, clients, firstSeed, count, minutes } = plan;
   const canary = count === 1 ? undefined : runCanary(firstSeed, engine);
   const jobs = Math.min(plan.jobs, Math.ceil(count / PORTION));
@@ -40,7 +42,8 @@ export async function runSimulation(plan: SimulationPlan, progress: Progress): P
     const until = minutes === undefined ? Infinity : startedMs + minutes * MS_PER_MINUTE;
     const swept = await sweep(sweepers, { engine, first: firstSeed, count, clients }, until, progress);
     const elapsedMs = performance.now() - startedMs;
-    const shrunk = shrunkOf(swept, { engine, ...clients }, progress);
+    progress.stop();
+    const shrunk = shrunkOf(swept, { engine, ...clients }, warn);
     return reportOf({ engine, clients, firstSeed, swept, elapsedMs, jobs, canary, shrunk });
   } finally {
     for (const sweeper of sweepers) sweeper.stop();
@@ -65,13 +68,9 @@ function sweep(sweepers: readonly Sweeper[], all: Portion, untilMs: number, prog
 }
 
 /** Reduces the first failing schedule to a minimal one that still fails. Returns undefined if no schedule failed. */
-function shrunkOf(
-  { failures }: SweepResult,
-  asked: Partial<ScheduleOptions>,
-  progress: Progress,
-): ScheduleResult | undefined {
+function shrunkOf({ failures }: SweepResult, asked: Partial<ScheduleOptions>, warn: Warn): ScheduleResult | undefined {
   const [first] = failures;
   if (first === undefined) return undefined;
-  progress.update(`reducing the failing schedule of seed ${first.seed} to a smaller one`);
+  warn(`seed ${first.seed} violates ${first.rule}: ${first.text}. Reducing its schedule can take several minutes.`);
   return shrinkSchedule(first.seed, asked, cryptographyOf(first.seed, realCryptography()));
 }
