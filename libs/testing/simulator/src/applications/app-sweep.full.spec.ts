@@ -14,4 +14,8 @@ describe('a simulation with applications', () => {
     expect(applications).toContain('upgraded_with_data');
     expect(runSchedule(1, { applications: true }).traceHash).toBe(traceHash);
   }, 120_000);
+
+  it('violates no invariant if the calls of one agent reach the work limit of a batch', () => {
+    expect(runSchedule(134564100, { applications: true, engine: 'hotstuff' }).report).toBe('');
+  }, 120_000);
 });

@@ -56,6 +56,8 @@ export class ApplicationsChecker {
   /** The successful calls, by caller and idempotency key. */
   private readonly keyedCalls = new Map<string, { readonly content: string; readonly result: Result }>();
   private checkedBlocks = 0;
+  /** Only the call `overflow` costs enough for a batch to reach a work limit (Spec §19.5). */
+  private batchHasOverflow = false;
 
   constructor(
     private readonly parts: Pick<TrafficParts, 'cluster' | 'hash' | 'stateChecker' | 'interactions'>,
@@ -65,8 +67,10 @@ export class ApplicationsChecker {
   /** Checks the new blocks of the log, and then the running members. */
   checkLog(): void {
     const { cluster } = this.parts;
-    for (const block of this.log.blocks.slice(this.checkedBlocks))
+    for (const block of this.log.blocks.slice(this.checkedBlocks)) {
+      this.batchHasOverflow = false;
       for (const request of requestsIn(block)) this.checkRequest(request, block.logTime);
+    }
     this.checkedBlocks = this.log.blocks.length;
     for (const { index, engine } of cluster.correctMembers) {
       if (engine === undefined) continue;
@@ -90,6 +94,8 @@ export class ApplicationsChecker {
     const result = request === sent ? logged : resultOfChange(logged);
     if (result === undefined) return;
     if (request.op === 'call_app' || request.op === 'query_app') {
+      if (this.batchHasOverflow && errorOf(result) === 'ENVELOPE_FULL') return;
+      this.batchHasOverflow ||= errorOf(result) === 'APP_LIMIT';
       const input = JSON.parse(request.input ?? '{}') as BoardInput;
       const call = { name: request.function, input, caller: envelope.signerKey.slice(2), time };
       const refusal = this.refusalOf(request.op, call);
