@@ -2,8 +2,8 @@ import type { EngineName } from '@concordat/protocol';
 import { runSchedule } from './run-schedule';
 import type { Fault } from './schedule';
 
-/** The maximum number of schedules that the canary runs. */
-const RUNS_MAX = 200;
+/** The canary needs about 25 schedules on average, so it reaches this limit by chance less than once in 10^15 runs. */
+const RUNS_MAX = 1000;
 /**
  * The rule violations that the checkers must report when one member forgets its votes while the leader equivocates. In
  * HotStuff, conflicting decisions are rare, because each decision needs three consecutive blocks. The expected
