@@ -1,19 +1,28 @@
-import type { CommittedBlock } from '@concordat/consensus';
-import type { Authentic, Digest, MemberIndex, Sequence } from '@concordat/protocol';
+import type { CommittedBlock, ReplicaState } from '@concordat/consensus';
+import type { Authentic, Digest, MemberIndex, Rejection, Sequence, Signed } from '@concordat/protocol';
 import type { ScheduleOptions } from '../schedules/schedule';
 import type { Blame, Checker } from '../watch';
 
 /** A lagging member asks each supplier five times before it fetches a state, and may know a supplier in two epochs. */
 const CATCH_UP_TICKS_PER_NODE = 10;
+/** PBFT's progress timeout is this many times as long while an epoch ends (Spec §3.5). */
+const EPOCH_END_FACTOR = 4;
 
 /**
  * Returns the default bound on a wait. The faults may have raised the timeouts to their cap. The current view can then
  * fail, and so can those of the faulty members: one each with PBFT, three each with HotStuff. One more timeout is for
  * the backlog. The quorum may also need a member that must first catch up (Spec §10.3).
+ *
+ * `lateViews` counts the views in which a proposal was rejected for its timestamp. They are added only if the log time
+ * bound is so short that a correct leader's proposal is too old when it is resent (Spec §1).
  */
-export const waitMaxMsOf = ({ engine, f, members, membership, replica }: ScheduleOptions): number =>
-  (2 + f * (engine === 'pbft' ? 1 : 3)) * replica.viewChangeTimeoutMaxMs +
-  CATCH_UP_TICKS_PER_NODE * (members + membership.observers) * replica.statusIntervalMs;
+export function waitMaxMsOf(options: ScheduleOptions, lateViews: number, hasEpochEnd: boolean): number {
+  const { engine, f, members, membership, replica, logTimeBoundMs, clockSkewMs } = options;
+  const allowsResending = logTimeBoundMs >= 2 * (clockSkewMs + replica.statusIntervalMs);
+  const views = 2 + f * (engine === 'pbft' ? 1 : 3) + (allowsResending ? 0 : lateViews);
+  const timeoutMs = replica.viewChangeTimeoutMaxMs * (engine === 'pbft' && hasEpochEnd ? EPOCH_END_FACTOR : 1);
+  return views * timeoutMs + CATCH_UP_TICKS_PER_NODE * (members + membership.observers) * replica.statusIntervalMs;
+}
 
 /**
  * Checks that a correct member executes each envelope that it admits within a bound, once the network is stable. `settle`
@@ -25,12 +34,15 @@ export class WaitsChecker implements Checker {
   private readonly admissions = new Map<Digest, { readonly member: MemberIndex; readonly atMs: number }>();
   /** The sequence at which each envelope was first executed. */
   private readonly sequences = new Map<Digest, Sequence>();
+  /** When a proposal of each view was last rejected for its timestamp. */
+  private readonly lateAtMs = new Map<string, number>();
+  private epochEndingAtMs = -Infinity;
   private stableFromMs = Infinity;
 
   constructor(
     private readonly blame: Blame,
     private readonly nowMs: () => number,
-    private readonly waitMaxMs: number,
+    private readonly boundOf: (lateViews: number, hasEpochEnd: boolean) => number,
   ) {}
 
   onStable(): void {
@@ -39,6 +51,14 @@ export class WaitsChecker implements Checker {
 
   admitted(member: MemberIndex, { id }: Authentic): void {
     if (!this.admissions.has(id)) this.admissions.set(id, { member, atMs: this.nowMs() });
+  }
+
+  refused(_: MemberIndex, { epoch, view }: Signed, code: Rejection['code']): void {
+    if (code === 'time_out_of_bounds') this.lateAtMs.set(`${epoch} ${view}`, this.nowMs());
+  }
+
+  inspected(_: MemberIndex, { boundary }: ReplicaState): void {
+    if (boundary > 0) this.epochEndingAtMs = this.nowMs();
   }
 
   stopped(stopped: MemberIndex): void {
@@ -62,10 +82,13 @@ export class WaitsChecker implements Checker {
     const admission = this.admissions.get(id);
     if (admission?.member !== member) return;
     this.admissions.delete(id);
-    const waitMs = this.nowMs() - Math.max(admission.atMs, this.stableFromMs);
+    const fromMs = Math.max(admission.atMs, this.stableFromMs);
+    const waitMs = this.nowMs() - fromMs;
     this.longestMs = Math.max(this.longestMs, waitMs);
-    if (waitMs <= this.waitMaxMs) return;
-    const text = `envelope ${id} waited ${waitMs.toFixed(0)} ms on a stable network; the bound is ${String(this.waitMaxMs)} ms`;
+    const lateViews = [...this.lateAtMs.values()].filter((atMs) => atMs >= fromMs).length;
+    const boundMs = this.boundOf(lateViews, this.epochEndingAtMs >= fromMs);
+    if (waitMs <= boundMs) return;
+    const text = `envelope ${id} waited ${waitMs.toFixed(0)} ms on a stable network; the bound is ${String(boundMs)} ms`;
     this.blame('wait', admission.member, text);
   }
 }
