@@ -325,14 +325,15 @@ describe("the simulator's member behaviour checker", () => {
   });
 
   it('reports a member whose request pool exceeds its limits, or that tracks more peers than the cluster has members', () => {
-    const state = { slots: 0, view: 0, promisedView: 0, poolEnvelopes: 3, poolBytes: 10, peers: [] };
+    const full = 2 + 2 * table.windowSize * 5;
+    const state = { slots: 0, view: 0, promisedView: 0, poolEnvelopes: full + 1, poolBytes: 10, peers: [] };
     const found = broken((blame) => {
-      const limits = { poolEnvelopesMax: 2, poolBytesMax: 100 };
+      const limits = { poolEnvelopesMax: 2, poolBytesMax: 100, batchSize: 5 };
       const checker = new ConductChecker(blame, () => true, verifyStatement, cluster.history, limits);
       checker.inspected(member(1), state as unknown as ReplicaState);
       checker.inspected(member(1), { ...state, poolEnvelopes: 2, poolBytes: 101 } as unknown as ReplicaState);
       checker.inspected(member(1), { ...state, poolEnvelopes: 2, peers: [1, 2, 3, 4, 5] } as unknown as ReplicaState);
-      checker.inspected(member(1), { ...state, poolEnvelopes: 2 } as unknown as ReplicaState);
+      checker.inspected(member(1), { ...state, poolEnvelopes: full } as unknown as ReplicaState);
     });
     expect(found).toEqual(['bounds', 'bounds', 'bounds']);
   });

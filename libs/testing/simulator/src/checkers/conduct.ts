@@ -31,8 +31,7 @@ export class ConductChecker implements Checker {
     private readonly isCorrect: (member: MemberIndex) => boolean,
     private readonly verify: StatementVerifier,
     private readonly history: EpochHistory,
-    private readonly limits?: Pick<ReplicaConfig, 'poolEnvelopesMax' | 'poolBytesMax'> &
-      Partial<Pick<ReplicaConfig, 'batchSize' | 'pipelineDepth'>>,
+    private readonly limits?: Pick<ReplicaConfig, 'poolEnvelopesMax' | 'poolBytesMax' | 'batchSize'>,
   ) {}
 
   accused(member: MemberIndex, evidence: Evidence): void {
@@ -61,7 +60,7 @@ export class ConductChecker implements Checker {
     if (state.slots > 3 * windowSize + BRANCHES_MAX[engine]) {
       this.blame('bounds', member, `${String(state.slots)} slots with a window of ${String(windowSize)}`);
     }
-    this.checkPool(member, state);
+    this.checkPool(member, state, windowSize);
     if (state.peers.length > members.length)
       this.blame('bounds', member, `remembers ${String(state.peers.length)} peers`);
     if (state.promisedView < state.view) {
@@ -74,11 +73,11 @@ export class ConductChecker implements Checker {
     this.views.set(member, state.promisedView);
   }
 
-  private checkPool(member: MemberIndex, { poolEnvelopes, poolBytes }: ReplicaState): void {
+  private checkPool(member: MemberIndex, { poolEnvelopes, poolBytes }: ReplicaState, windowSize: number): void {
     if (this.limits === undefined) return;
-    const { poolEnvelopesMax, poolBytesMax, batchSize = 0, pipelineDepth = 0 } = this.limits;
-    // A full pool also takes the envelopes of proposed batches, which count toward no member's share.
-    if (poolEnvelopes > poolEnvelopesMax + batchSize * pipelineDepth || poolBytes > poolBytesMax)
+    const { poolEnvelopesMax, poolBytesMax, batchSize } = this.limits;
+    // A lagging member also holds the proposals of one window on each side of its stable checkpoint (Spec §3.6).
+    if (poolEnvelopes > poolEnvelopesMax + 2 * windowSize * batchSize || poolBytes > poolBytesMax)
       this.blame('bounds', member, `${String(poolEnvelopes)} envelopes of ${String(poolBytes)} bytes in its pool`);
   }
 
