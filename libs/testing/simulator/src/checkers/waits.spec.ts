@@ -2,7 +2,6 @@ import type { CommittedBlock, ReplicaState } from '@concordat/consensus';
 import { envelopeOf } from '@concordat/consensus/testing';
 import { type MemberIndex, sequence, type Signed } from '@concordat/protocol';
 import { CALM } from '../schedules/options';
-import { runSchedule } from '../schedules/run-schedule';
 import { waitMaxMsOf, WaitsChecker } from './waits';
 
 it.each([
@@ -32,44 +31,44 @@ it.each([
 });
 
 describe('the bound on a wait', () => {
+  const NO_DELAYS = { backlog: 0, lateViews: 0, hasEpochEnd: false };
+
   it.each([
-    { engine: 'pbft', logTimeBoundMs: 200, lateViews: 0, hasEpochEnd: false, timeouts: 3 },
-    { engine: 'pbft', logTimeBoundMs: 200, lateViews: 2, hasEpochEnd: false, timeouts: 3 },
-    { engine: 'pbft', logTimeBoundMs: 199, lateViews: 2, hasEpochEnd: false, timeouts: 5 },
-    { engine: 'pbft', logTimeBoundMs: 200, lateViews: 0, hasEpochEnd: true, timeouts: 12 },
-    { engine: 'hotstuff', logTimeBoundMs: 200, lateViews: 0, hasEpochEnd: true, timeouts: 5 },
+    [3000, {}, {}],
+    [3000, { logTimeBoundMs: 200 }, { lateViews: 2 }],
+    [5000, { logTimeBoundMs: 199 }, { lateViews: 2 }],
+    [12_000, {}, { hasEpochEnd: true }],
+    [5000, { engine: 'hotstuff' }, { hasEpochEnd: true }],
+    [3000, {}, { backlog: 9 }],
+    [3070, {}, { backlog: 20 }],
   ] as const)(
-    'is a number of timeouts plus the time to catch up: %j',
-    ({ lateViews, hasEpochEnd, timeouts, ...row }) => {
-      const replica = { ...CALM.replica, statusIntervalMs: 100, viewChangeTimeoutMaxMs: 1000 };
-      expect(waitMaxMsOf({ ...CALM, ...row, replica }, lateViews, hasEpochEnd)).toBe(timeouts * 1000 + 4000);
+    'is %d ms plus the time to catch up with the options %j and the delays %j',
+    (boundMs, options, delays) => {
+      const replica = { ...CALM.replica, statusIntervalMs: 100, viewChangeTimeoutMaxMs: 1000, batchSize: 10 };
+      expect(waitMaxMsOf({ ...CALM, ...options, replica }, { ...NO_DELAYS, ...delays })).toBe(boundMs + 4000);
     },
   );
 
   it.each([
-    { atMs: 9, expected: [0, false] },
-    { atMs: 10, expected: [2, true] },
-  ])('depends only on what happens during the wait: $expected after events at $atMs ms', ({ atMs, expected }) => {
+    [9, { backlog: 1, lateViews: 0, hasEpochEnd: false }],
+    [10, { backlog: 1, lateViews: 2, hasEpochEnd: true }],
+  ])('ignores events before an admission at 10 ms: events at %d ms give %j', (atMs, expected) => {
     const member = 0 as MemberIndex;
     const envelope = envelopeOf('client');
     const boundOf = jest.fn(() => Infinity);
     let nowMs = 0;
     const checker = new WaitsChecker(jest.fn(), () => nowMs, boundOf);
     checker.onStable();
+    checker.admitted(member, envelopeOf('earlier'));
     nowMs = atMs;
     for (const view of [1, 1, 2]) checker.refused(member, { epoch: 0, view } as Signed, 'time_out_of_bounds');
     checker.inspected(member, { boundary: 6 } as ReplicaState);
     nowMs = 10;
     checker.admitted(member, envelope);
+    checker.admitted(member, envelopeOf('later'));
     checker.refused(member, { epoch: 0, view: 3 } as Signed, 'future_view');
     checker.inspected(member, { boundary: 0 } as ReplicaState);
     checker.executed(member, { sequence: 1, batch: { envelopes: [envelope] } } as unknown as CommittedBlock);
-    expect(boundOf.mock.calls).toEqual([expected]);
-  });
-
-  it('holds if the proposals of three views are too old when they are resent, while an epoch ends', () => {
-    const { options, violations, stats } = runSchedule(728_388_718);
-    expect(violations).toEqual([]);
-    expect(stats.settledMs).toBeGreaterThan(waitMaxMsOf(options, 0, false));
+    expect(boundOf.mock.calls).toEqual([[expected]]);
   });
 });

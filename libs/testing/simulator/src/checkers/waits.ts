@@ -7,21 +7,26 @@ import type { Blame, Checker } from '../watch';
 const CATCH_UP_TICKS_PER_NODE = 10;
 /** PBFT's progress timeout is this many times as long while an epoch ends (Spec §3.5). */
 const EPOCH_END_FACTOR = 4;
+/** A view change and a decision take five steps, each with a sync and a message. */
+const STEPS_PER_BATCH = 5;
+
+/** What delayed an envelope: older envelopes, views that rejected a proposal's timestamp, and the end of an epoch. */
+type Delays = Readonly<{ backlog: number; lateViews: number; hasEpochEnd: boolean }>;
 
 /**
  * Returns the default bound on a wait. The faults may have raised the timeouts to their cap. The current view can then
- * fail, and so can those of the faulty members: one each with PBFT, three each with HotStuff. One more timeout is for
- * the backlog. The quorum may also need a member that must first catch up (Spec §10.3).
- *
- * `lateViews` counts the views in which a proposal was rejected for its timestamp. They are added only if the log time
- * bound is so short that a correct leader's proposal is too old when it is resent (Spec §1).
+ * fail, and so can those of the faulty members: one each with PBFT, three each with HotStuff. One more timeout is a
+ * margin. The quorum may also need a member that must first catch up (Spec §10.3). Each batch of the backlog can need
+ * a view change. Late views count only if the log time bound is too short for a resent proposal (Spec §1).
  */
-export function waitMaxMsOf(options: ScheduleOptions, lateViews: number, hasEpochEnd: boolean): number {
-  const { engine, f, members, membership, replica, logTimeBoundMs, clockSkewMs } = options;
+export function waitMaxMsOf(options: ScheduleOptions, { backlog, lateViews, hasEpochEnd }: Delays): number {
+  const { engine, f, members, membership, replica, logTimeBoundMs, clockSkewMs, network, disk } = options;
   const allowsResending = logTimeBoundMs >= 2 * (clockSkewMs + replica.statusIntervalMs);
   const views = 2 + f * (engine === 'pbft' ? 1 : 3) + (allowsResending ? 0 : lateViews);
   const timeoutMs = replica.viewChangeTimeoutMaxMs * (engine === 'pbft' && hasEpochEnd ? EPOCH_END_FACTOR : 1);
-  return views * timeoutMs + CATCH_UP_TICKS_PER_NODE * (members + membership.observers) * replica.statusIntervalMs;
+  const catchUpMs = CATCH_UP_TICKS_PER_NODE * (members + membership.observers) * replica.statusIntervalMs;
+  const batchMs = STEPS_PER_BATCH * (network.latencyMaxMs + disk.syncMaxMs);
+  return views * timeoutMs + catchUpMs + Math.floor(backlog / replica.batchSize) * batchMs;
 }
 
 /**
@@ -31,7 +36,7 @@ export function waitMaxMsOf(options: ScheduleOptions, lateViews: number, hasEpoc
 export class WaitsChecker implements Checker {
   /** The longest wait since the network became stable. */
   longestMs = 0;
-  private readonly admissions = new Map<Digest, { readonly member: MemberIndex; readonly atMs: number }>();
+  private readonly admissions = new Map<Digest, Readonly<{ member: MemberIndex; atMs: number; backlog: number }>>();
   /** The sequence at which each envelope was first executed. */
   private readonly sequences = new Map<Digest, Sequence>();
   /** When a proposal of each view was last rejected for its timestamp. */
@@ -42,7 +47,7 @@ export class WaitsChecker implements Checker {
   constructor(
     private readonly blame: Blame,
     private readonly nowMs: () => number,
-    private readonly boundOf: (lateViews: number, hasEpochEnd: boolean) => number,
+    private readonly boundOf: (delays: Delays) => number,
   ) {}
 
   onStable(): void {
@@ -50,7 +55,8 @@ export class WaitsChecker implements Checker {
   }
 
   admitted(member: MemberIndex, { id }: Authentic): void {
-    if (!this.admissions.has(id)) this.admissions.set(id, { member, atMs: this.nowMs() });
+    if (!this.admissions.has(id))
+      this.admissions.set(id, { member, atMs: this.nowMs(), backlog: this.admissions.size });
   }
 
   refused(_: MemberIndex, { epoch, view }: Signed, code: Rejection['code']): void {
@@ -86,7 +92,11 @@ export class WaitsChecker implements Checker {
     const waitMs = this.nowMs() - fromMs;
     this.longestMs = Math.max(this.longestMs, waitMs);
     const lateViews = [...this.lateAtMs.values()].filter((atMs) => atMs >= fromMs).length;
-    const boundMs = this.boundOf(lateViews, this.epochEndingAtMs >= fromMs);
+    const boundMs = this.boundOf({
+      backlog: admission.backlog,
+      lateViews,
+      hasEpochEnd: this.epochEndingAtMs >= fromMs,
+    });
     if (waitMs <= boundMs) return;
     const text = `envelope ${id} waited ${waitMs.toFixed(0)} ms on a stable network; the bound is ${String(boundMs)} ms`;
     this.blame('wait', admission.member, text);

@@ -128,8 +128,8 @@ export class Cluster {
     this.requests = new RequestsChecker(this.blame, (envelope) => this.signatures.isGenuine(envelope));
     this.conduct = new ConductChecker(this.blame, isCorrect, verifyStatement, history, options.replica);
     this.evidence = new EvidenceChecker(this.blame, history, hash);
-    const boundOf = (...delays: [number, boolean]): number => options.waitMaxMs ?? waitMaxMsOf(options, ...delays);
-    this.waits = new WaitsChecker(this.blame, () => this.elapsedMs, boundOf);
+    const nowMs = (): number => this.elapsedMs;
+    this.waits = new WaitsChecker(this.blame, nowMs, (delays) => options.waitMaxMs ?? waitMaxMsOf(options, delays));
     const blocks = new BlockIndex();
     this.epochs = new EpochsChecker(this.blame, history, isCorrect, blocks);
     const { watchdog, framing } = proofCheckers(this, seed, isCorrect);
