@@ -23,12 +23,6 @@ export interface PartialDecryption<P> {
   readonly point: P;
 }
 
-/** Encrypts a point. `nonce` must be a secret, nonzero scalar that is used for only this ciphertext. */
-export function encryptPoint<P>({ group, publicKey }: SharedKey<P>, message: P, nonce: bigint): Ciphertext<P> {
-  if (nonce <= 0n || nonce >= group.order) throw new RangeError('the nonce must be positive and below the group order');
-  return { ephemeral: group.scale(group.base, nonce), body: group.add(message, group.scale(publicKey, nonce)) };
-}
-
 /**
  * Computes the Chaum-Pedersen challenge over the whole statement: the key, the member, its public share, the
  * ciphertext, the partial decryption and both commitments.

@@ -4,12 +4,18 @@ import { toHex } from '@concordat/protocol';
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { makeDealing } from './dealing';
-import { decryptPartially, encryptPoint, joinDecryptions, verifyPartialDecryption } from './decryption';
+import { decryptPartially, joinDecryptions, verifyPartialDecryption } from './decryption';
 import { blsGroup, ristrettoGroup } from './group';
+import type { SharedKey } from './key-generation';
 import { decodeSignature, joinParts, signPartially, verifySignature } from './signature';
 import { filled, good, instanceFor, keyOf } from './testing/members';
 
 const blst = createRequire(__filename)('@chainsafe/blst') as typeof Blst;
+
+const encryptPoint = <P>({ group, publicKey }: SharedKey<P>, message: P, nonce: bigint) => ({
+  ephemeral: group.scale(group.base, nonce),
+  body: group.add(message, group.scale(publicKey, nonce)),
+});
 
 describe('a 3-of-4 threshold signature', () => {
   const { key, shares } = keyOf(instanceFor(blsGroup, 4, 1, 3));

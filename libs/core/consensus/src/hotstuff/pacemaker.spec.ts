@@ -75,15 +75,6 @@ describe('TIMEOUT counting in the HotStuff pacemaker', () => {
     expect(after(pacemaker, [2, 2])).toEqual({ join: undefined, complete: undefined });
     expect(pacemaker.signersOf(1 as View)).toEqual([]);
   });
-
-  it('reports whether the local member has timed out in the current view', () => {
-    const pacemaker = createPacemaker();
-    expect(pacemaker.hasTimedOut).toBe(false);
-    pacemaker.timeOut(1 as View);
-    expect(pacemaker.hasTimedOut).toBe(true);
-    pacemaker.onTimeoutCertificate(1 as View);
-    expect(pacemaker.hasTimedOut).toBe(false);
-  });
 });
 
 describe('a HotStuff member that receives TIMEOUT messages from its peers', () => {

@@ -59,11 +59,6 @@ export class Pacemaker {
     return this.failed;
   }
 
-  /** True if this member has timed out in the current view. */
-  get hasTimedOut(): boolean {
-    return this.own >= this.current;
-  }
-
   /** Handles a quorum certificate for a block of `view`. Returns true if this member enters a new view. */
   onCertified(view: View): boolean {
     return this.enter((view + 1) as View);
