@@ -10,8 +10,12 @@ export interface Process {
   readonly foreground: number;
 }
 
-/** Reads a file under `/proc/<pid>`. Returns an empty string if the process has exited or belongs to another user. */
+/**
+ * Reads a file under `/proc/<pid>`. Returns an empty string if the process has exited or belongs to another user, and
+ * on systems other than Linux: under Wine, `/proc` exists, but its ids are those of other processes.
+ */
 export function procFile(pid: number, name: string): string {
+  if (process.platform !== 'linux') return '';
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'latin1');
   } catch {
