@@ -45,6 +45,13 @@ export async function sweep(engine: string, flags: readonly string[], first: num
   return report;
 }
 
+/** Runs one process per engine, because each process runs at half speed until its JIT compiler has warmed up. */
+export const sweepBothEngines = (flags: readonly string[], pbft: number, hotstuff: number): Promise<Report[]> =>
+  Promise.all([
+    sweep('pbft', [...flags, '--jobs', '1'], 1, pbft),
+    sweep('hotstuff', [...flags, '--jobs', '1'], pbft + 1, hotstuff),
+  ]);
+
 /** Returns the events that no schedule of the reports has reached. */
 export const unreached = (reports: readonly Report[], field: EventField): string[] =>
   Object.keys(reports[0]![field]!).filter((event) => reports.every((report) => report[field]![event] === 0));
