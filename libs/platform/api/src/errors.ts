@@ -44,7 +44,7 @@ export const ERRORS = {
   ],
   NOT_PERMITTED: [
     403,
-    'The caller does not own the key, lock or lease, or the policy does not list the caller, or the operation requires an operator key.',
+    'The caller does not own the key, lock or lease, or the namespace or policy does not list the caller, or the operation requires an operator key. A restricted client may use only its own prefix and what operators grant it.',
   ],
   OTHER_PARTY: [403, "A member signs requests only for its own party's clients. Send a signed envelope."],
   THRESHOLD_REQUIRED: [
