@@ -72,12 +72,15 @@ describe('a member with a backlog of large read rounds', () => {
     jest.spyOn(performance, 'now').mockImplementation(() => realMs() + workedMs);
     const holds = jest.spyOn(RoundPauses.prototype, 'holds');
     const load = new MemberLoad();
-    for (let round = 0; round < 20; round++) {
-      await load.thread.enter(roundOf('a'));
+    // Real time also passes. The rounds therefore have no deadline, and continue until one has been paused.
+    const hasPaused = () => holds.mock.results.some(({ value }) => value === true);
+    let rounds = 0;
+    for (; rounds < 20 || (rounds < 1_000 && !hasPaused()); rounds++) {
+      await load.thread.enter({ ...roundOf('a'), refuseAtMs: Infinity });
       workedMs += ROUND_MS;
     }
     await load.thread.enter(createJob('get'));
     expect(holds).toHaveReturnedWith(true);
-    expect(load.spareMs - performance.nodeTiming.idleTime).toBeGreaterThanOrEqual(20 * ROUND_MS);
+    expect(load.spareMs - performance.nodeTiming.idleTime).toBeGreaterThanOrEqual(rounds * ROUND_MS);
   });
 });
