@@ -18,7 +18,11 @@ import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { until } from '../tools/testing/until.mjs';
 import { RELEASES } from './build.mjs';
+import { recordAppVersions } from './record/app-versions.mjs';
+import { recordAuditedTickets } from './record/audited-tickets.mjs';
 import { recordClients } from './record/clients.mjs';
+import { recordEndedAccess } from './record/ended-access.mjs';
+import { recordKeyRecord } from './record/key-record.mjs';
 import { recordParty } from './record/party.mjs';
 import { recordPasskey } from './record/passkey.mjs';
 import { recordProxy } from './record/proxy.mjs';
@@ -55,10 +59,12 @@ function createSwarm(code, folder, engine) {
   writeFileSync(genesis, `${JSON.stringify({ ...table, checkpoint_interval: 4, window_size: 8 }, null, 2)}\n`);
 }
 
+/** The guards' data does not depend on the engine, so it is recorded only once. */
+const hasGuards = (engine) => engine === ENGINES[0];
+
 /** Runs a swarm of the release. */
 async function startSwarm(code, folder, engine) {
-  // The guards' data does not depend on the engine, so record it only once.
-  const more = engine === ENGINES[0] ? [] : ['--no-guards'];
+  const more = hasGuards(engine) ? [] : ['--no-guards'];
   const child = code.start(['up', '--json', '--swarm', SWARM, '--data', folder, ...PORTS, ...more], 'pipe');
   const [line] = await Promise.race([once(createInterface({ input: child.stdout }), 'line'), once(child, 'exit')]);
   if (child.exitCode !== null) throw new Error('the swarm did not start');
@@ -123,10 +129,13 @@ async function recordSwarm({ protocol }, code, folder, engine) {
     await propose(swarm.urls);
     if (protocol >= 2) await recordState(code, swarm);
     if (protocol >= 4) for (const record of [recordClients, recordPasskey, recordProxy]) await record(code, swarm);
+    if (protocol >= 5)
+      for (const record of [recordKeyRecord, recordEndedAccess, recordAppVersions]) await record(code, swarm);
     const fifth = await addMember(code, swarm);
     await propose(swarm.urls);
     writeExpected(join(folder, 'decisions.json'), await decisionsAt(swarm.urls[0]));
     if (protocol >= 3) saveSnapshot(code, swarm);
+    if (protocol >= 5 && hasGuards(engine)) await recordAuditedTickets(code, folder, 'delivery', ['--swarm', folder]);
     await end(fifth);
   } finally {
     await swarm.stop();
@@ -138,7 +147,7 @@ async function record(release, base, engine) {
   await recordSwarm(release, new ReleasedCode(release, base), folder, engine);
   if (release.protocol >= 4) {
     mkdirSync(join(folder, 'home'));
-    await recordParty(new ReleasedCode(release, join(folder, 'home')), engine);
+    await recordParty(new ReleasedCode(release, join(folder, 'home')), engine, release.protocol);
   }
   cleanUp(folder, [base, dirname(HERE)]);
 }

@@ -1,10 +1,11 @@
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LogEntry, ticketNoteIn } from '@concordat/audit-log';
 import { connect } from '@concordat/client';
 import { until } from '@concordat/until';
 import { EmptyFolder } from '../installed/empty-folder';
 import { Party } from '../installed/party';
+import { testAuditedTickets } from './testing/audited-tickets';
 import { useBuiltCommand } from './testing/built-command';
 import { freePort, freePortRange } from './testing/free-port';
 import { copyRecorded, folderOf, recordingsWith } from './testing/recordings';
@@ -93,4 +94,13 @@ describe.each(recordingsWith('home'))('the party directory of release $release w
     await concordat('log export log.json');
     expect(await concordat('log verify log.json')).toMatchObject({ holds: true, archived: archived.length });
   });
+
+  if (existsSync(join(folderOf(recording), 'home/tickets.jsonl')))
+    testAuditedTickets(() => ({
+      folder: home.file(''),
+      genesisFile: home.file('alpha/genesis.json'),
+      approver: 'alpha/payer',
+      // The ticket of the kind `pay` was open at the recording, and joins the list when it lapses.
+      list: (...options) => concordat(`audit log tickets --kind ship ${options.map((each) => `'${each}'`).join(' ')}`),
+    }));
 });

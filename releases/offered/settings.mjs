@@ -12,6 +12,8 @@ const TEXTS = {
   CONSENSUS_PROTOCOL: ['pbft', 'hotstuff'],
   RETAIN_MEBIBYTES: ['auto', '0', '16'],
   DISK_RESERVE_MEBIBYTES: ['auto', '0', '1'],
+  AUDIT_RETENTION_DAYS: ['auto', '1', '3660'],
+  ARCHIVE_MEBIBYTES_MAX: ['auto', '4', '1048576'],
   TRACES_URL: ['http://127.0.0.1:4318/v1/traces'],
   TRACES_RATIO: ['0', '0.01', '1'],
 };

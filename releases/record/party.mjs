@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../tools/testing/until.mjs';
+import { recordAuditedTickets } from './audited-tickets.mjs';
 import { end, KEEP_DAYS, writeExpected } from './released-code.mjs';
 
 /** @import { ReleasedCode } from './released-code.mjs' */
@@ -49,14 +50,34 @@ async function fillFirstLogFile(code, folder) {
 }
 
 /**
+ * Finishes a ticket of the kind `ship`, which `agent` requests and `payer` approves.
+ *
+ * @param {ReleasedCode} code
+ */
+async function shipOrder(code) {
+  const roles = ['--requester', 'alpha/agent', '--executor', 'alpha/agent', '--approver', 'alpha/payer'];
+  code.run('ticket', 'policy', 'set', 'ship', ...roles);
+  const agent = await code.client.connect({ context: join(code.home, 'agent/context.json') });
+  try {
+    const { id } = await agent.tickets.request({ kind: 'ship', key: 'order-1', arguments: { to: 'Zürich' } });
+    code.run('ticket', 'vote', String(id), 'approve', '--reason', 'in stock', '--context', 'payer/');
+    await code.finish(agent, 'ship', id, { to: 'Zürich' });
+  } finally {
+    await agent.close();
+  }
+  await until('the log has the finished ticket', () => code.json('audit', 'log', 'tickets').tickets.length > 0);
+}
+
+/**
  * Writes into the home directory of `code`: the directory `alpha` of a swarm's only party, the directories of its
  * clients `agent` and `payer`, and the current context `prod`. The party's audit log has an archive, whose entries
- * `archive.json` lists.
+ * `archive.json` lists. From protocol 5 on, they include a finished ticket.
  *
  * @param {ReleasedCode} code
  * @param {string} engine
+ * @param {number} protocol
  */
-export async function recordParty(code, engine) {
+export async function recordParty(code, engine, protocol) {
   const { home } = code;
   const folder = join(home, 'alpha');
   /** @param {string[]} args */
@@ -67,6 +88,7 @@ export async function recordParty(code, engine) {
   code.run('context', 'add', 'prod', '--from', join(folder, 'context.json'), '--use');
   const settings = join(folder, 'memory-logger/local.env');
   writeFileSync(settings, `RETENTION_DAYS=${KEEP_DAYS}\n`);
+  if (protocol >= 5) writeFileSync(settings, `AUDIT_RETENTION_DAYS=${KEEP_DAYS}\n`, { flag: 'a' });
 
   await whileRunning(code, folder, async () => {
     party('grant', 'agent');
@@ -75,18 +97,20 @@ export async function recordParty(code, engine) {
     code.run('ticket', 'policy', 'set', 'pay', '--approver', 'alpha/payer');
     code.run('ticket', 'request', '--kind', 'pay', '--once', 'invoice-1');
     await until('the log has the ticket', () => code.run('log', 'tail', '--json').includes('"about":"ticket"'));
+    if (protocol >= 5) await shipOrder(code);
   });
 
   await fillFirstLogFile(code, join(folder, 'memory-logger/data'));
   // The log now exceeds this limit, so the logger prunes the first file.
   writeFileSync(settings, 'LOG_MEBIBYTES_MAX=4\n', { flag: 'a' });
-  const archived = await whileRunning(code, folder, () =>
-    until('the log has an archive', () => {
+  await whileRunning(code, folder, async () => {
+    const archived = await until('the log has an archive', () => {
       const { entries } = code.json('log', 'tail', '--archive');
       return entries.length > 0 && entries;
-    }),
-  );
-  writeExpected(join(home, 'archive.json'), archived);
+    });
+    writeExpected(join(home, 'archive.json'), archived);
+    if (protocol >= 5) await recordAuditedTickets(code, home, 'ship', []);
+  });
 
   // A saved context has absolute paths. In a context, `~` is the home directory.
   const saved = join(home, '.config/concordat/contexts/prod.json');

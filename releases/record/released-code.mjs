@@ -1,7 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureNatsServer } from '../../scripts/ensure.mjs';
 import { buildRelease } from '../build.mjs';
@@ -56,6 +57,24 @@ export class ReleasedCode {
   connect({ folder, urls }, keyFile) {
     const genesis = JSON.parse(readFileSync(join(folder, 'genesis.json'), 'utf8'));
     return this.client.connect({ servers: urls, genesis, keyFile: join(folder, keyFile) });
+  }
+
+  /**
+   * Starts a granted ticket and ends it as `done`. No store records the run, so only the members remember it.
+   *
+   * @param {any} executor a client of the release
+   * @param {string} kind
+   * @param {number} id
+   * @param {object} args the ticket's arguments
+   */
+  async finish(executor, kind, id, args) {
+    const folder = mkdtempSync(join(tmpdir(), 'concordat-store-'));
+    try {
+      const store = await this.client.fileStore(folder);
+      await this.client.withTicket(executor, { kind, store }, () => null)(id, args);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   }
 
   /** Loads modules that the release's packages do not export. @param {string} topic @param {readonly Source[]} sources */
