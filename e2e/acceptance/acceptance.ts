@@ -1,4 +1,3 @@
-import assert from 'node:assert';
 import { statSync } from 'node:fs';
 import { PROTOCOL_VERSION } from '@concordat/protocol';
 import { until } from '@concordat/until';
@@ -6,7 +5,7 @@ import type { Browser } from 'playwright-core';
 import { startBrowser } from '../browser/browser';
 import { Phone } from '../browser/phone';
 import { ROOT } from '../installed/empty-folder';
-import { RELEASES, rootOf } from '../released/builds';
+import { NEWEST_RELEASE, rootOf } from '../released/builds';
 import type { Deployment } from './deployments/deployment';
 import { guideAt } from './guide';
 import { underLoad } from './load';
@@ -211,10 +210,8 @@ export function acceptNewSwarm(deployment: Deployment, ownTests?: () => void): v
   });
 }
 
-/** Defines the steps for a swarm that the newest release has founded. */
-export function acceptUpgrade(deployment: Deployment): void {
-  const release = RELEASES.at(-1);
-  assert(release, 'there is no release');
+/** Defines the steps for a swarm that a release has founded. */
+export function acceptUpgrade(deployment: Deployment, release = NEWEST_RELEASE): void {
   const protocols = async () => (await healthyMembers(deployment)).map(({ protocol }) => protocol);
 
   describe(`a swarm of release ${release.version}`, () => {

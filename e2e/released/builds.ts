@@ -1,9 +1,11 @@
+import assert from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { connect } from '@concordat/client';
+import { PROTOCOL_VERSION } from '@concordat/protocol';
 import { ROOT } from '../src/testing/swarm';
 import { USER_ENVIRONMENT } from '../src/testing/user-environment';
 
@@ -19,6 +21,17 @@ export interface Release {
 
 /** All releases, oldest first. */
 export const RELEASES = JSON.parse(readFileSync(join(ROOT, 'releases/releases.json'), 'utf8')) as readonly Release[];
+
+function newestOf(releases: readonly Release[]): Release {
+  const newest = releases.at(-1);
+  assert(newest, 'releases/releases.json lists no such release');
+  return newest;
+}
+
+export const NEWEST_RELEASE = newestOf(RELEASES);
+
+/** The newest release whose upgrade to this version includes a switch of the protocol. */
+export const RELEASE_BEFORE_SWITCH = newestOf(RELEASES.filter(({ protocol }) => protocol < PROTOCOL_VERSION));
 
 /** Returns the directory with the release's sources and `dist`. The first call in a checkout builds the release. */
 export function rootOf(release: Release): string {

@@ -1,7 +1,8 @@
-import { RELEASES } from './builds';
+import { NEWEST_RELEASE, RELEASE_BEFORE_SWITCH, RELEASES } from './builds';
 import { testRollingUpgrade } from './mixed-swarm';
 
 const PAUSE_MS = 300;
+const RECENT = [...new Set([RELEASE_BEFORE_SWITCH, NEWEST_RELEASE])];
 
 describe.each(RELEASES)('a rolling upgrade from $version with pbft', (release) => {
   testRollingUpgrade(release, 'pbft');
@@ -11,6 +12,6 @@ describe.each(RELEASES)('a rolling upgrade from $version with hotstuff', (releas
   testRollingUpgrade(release, 'hotstuff');
 });
 
-describe.each(RELEASES.slice(-1))('a rolling upgrade from $version with pbft under light load', (release) => {
+describe.each(RECENT)('a rolling upgrade from $version with pbft under light load', (release) => {
   testRollingUpgrade(release, 'pbft', PAUSE_MS);
 });

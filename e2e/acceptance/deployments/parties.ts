@@ -1,11 +1,13 @@
 import assert from 'node:assert';
 import { join } from 'node:path';
+import { PROTOCOL_VERSION } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { servePage } from '../../browser/approver-swarm';
 import { ROOT } from '../../installed/empty-folder';
 import { Party } from '../../installed/party';
 import { PENDING } from '../../src/testing/operator-commands';
 import { guideAt } from '../guide';
+import { healthyMembers } from '../members';
 import { moveAgentOnHost, startAgentOnHost } from './agent-container';
 import { Deployment } from './deployment';
 
@@ -47,7 +49,10 @@ export class Parties extends Deployment {
       party.start(guide('3. Run'));
       await serving(party);
     }
-    for (const party of this.parties) await this.change('member upgrade', party);
+    // Without a new protocol, the command has nothing to approve.
+    const isCurrent = (await healthyMembers(this)).every(({ protocol }) => protocol === PROTOCOL_VERSION);
+    for (const party of this.parties)
+      await (isCurrent ? party.run('concordat member upgrade') : this.change('member upgrade', party));
   }
 
   async loadContext(): Promise<string> {
