@@ -378,22 +378,38 @@ export function ensureLangGraphPython() {
 }
 
 /**
- * Installs the agent frameworks that docs/examples/adapters locks, unless the same versions are already installed.
- *
- * @returns {string} their `node_modules` directory
+ * Installs the packages that the directory `source` locks into a directory of this repository, unless the same versions
+ * are already installed. Returns their `node_modules` directory.
  */
-export function ensureFrameworks() {
-  const source = join(ROOT, 'docs', 'examples', 'adapters');
-  const target = join(TOOLS, 'frameworks');
+function ensureLocked(source, name, description) {
+  const target = join(TOOLS, name);
   if (!dependenciesMatchLock(source, target)) {
-    log('fetching the agent frameworks (npm ci)');
+    log(`fetching ${description} (npm ci)`);
     mkdirSync(target, { recursive: true });
-    for (const name of ['.npmrc', 'package.json', 'package-lock.json'])
-      copyFileSync(join(source, name), join(target, name));
+    for (const file of ['.npmrc', 'package.json', 'package-lock.json'])
+      copyFileSync(join(source, file), join(target, file));
     if (!npm(['ci', '--prefix', target, '--prefer-offline', '--no-audit', '--no-fund'], quietly))
       throw new SetupError(`\`npm ci\` failed in ${target}: check the network, and try again.`);
   }
   return join(target, 'node_modules');
+}
+
+/**
+ * Installs the agent frameworks that docs/examples/adapters locks.
+ *
+ * @returns {string} their `node_modules` directory
+ */
+export function ensureFrameworks() {
+  return ensureLocked(join(ROOT, 'docs', 'examples', 'adapters'), 'frameworks', 'the agent frameworks');
+}
+
+/**
+ * Installs `@grafana/data`, which is too large for a devDependency.
+ *
+ * @returns {string} its `node_modules` directory
+ */
+export function ensureGrafanaData() {
+  return ensureLocked(join(ROOT, 'observability', 'live', 'grafana-data'), 'grafana-data', '@grafana/data');
 }
 
 const CHROMIUM_NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];

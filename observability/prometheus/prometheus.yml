@@ -1,5 +1,5 @@
-# The Prometheus configuration for docker-compose.yml. It adds the labels swarm, service and node, which rules and dashboards require
-# and which the processes do not export.
+# The Prometheus configuration for docker-compose.yml. It adds the labels swarm, service and node, which the processes do not export.
+# Rules and dashboards select only targets that have a swarm, and whose service is the name of one of the jobs below.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -34,13 +34,17 @@ interface PanelJson {
   readonly title: string;
   readonly type: string;
   readonly description?: string;
-  readonly targets?: readonly { readonly expr: string; readonly legendFormat: string }[];
+  readonly targets?: readonly { readonly expr: string; readonly legendFormat: string; readonly instant?: boolean }[];
+  readonly options?: { readonly legend?: { readonly showLegend: boolean; readonly calcs: readonly string[] } };
+  readonly fieldConfig?: { readonly defaults: { readonly color: object; readonly mappings?: readonly object[] } };
 }
 /** The fields of a generated dashboard file that the tests use. */
 export interface DashboardJson {
   readonly uid: string;
   readonly title: string;
   readonly panels: readonly PanelJson[];
+  readonly links: readonly { readonly url: string; readonly includeVars: boolean }[];
+  readonly templating: { readonly list: readonly { readonly type: string; readonly query: string }[] };
 }
 
 const text = (path: string): string => readFileSync(join(FOLDER, path), 'utf8');

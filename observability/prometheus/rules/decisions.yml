@@ -6,7 +6,8 @@ groups:
       - alert: QuorumLost
         expr: >-
           swarm:consensus_fault_margin:median < 0
-          or group by (swarm) (last_over_time(up{service="consensus-node"}[1d])) unless on (swarm) up{service="consensus-node"} == 1
+          or group by (swarm) (last_over_time(up{swarm!="", service="consensus-node"}[1d]))
+          unless on (swarm) up{swarm!="", service="consensus-node"} == 1
         for: 30s
         labels:
           severity: critical
@@ -15,7 +16,9 @@ groups:
           description: 'Most members cannot reach a quorum, or no member responds. No data is lost, but no new requests are decided.'
           runbook: https://concordat.example/docs/operating/alerts.md#quorumlost
       - alert: DecisionsStalled
-        expr: quantile by (swarm) (0.5, consensus_pool_requests) > 0 and quantile by (swarm) (0.5, increase(byzantine_consensus_rounds[2m])) == 0
+        expr: >-
+          quantile by (swarm) (0.5, consensus_pool_requests{swarm!="", service="consensus-node"}) > 0
+          and quantile by (swarm) (0.5, increase(byzantine_consensus_rounds{swarm!="", service="consensus-node"}[2m])) == 0
         for: 1m
         labels:
           severity: critical
@@ -43,7 +46,9 @@ groups:
           runbook: https://concordat.example/docs/operating/alerts.md#decisionsslow
       # A slow leader can keep deciding some requests while the others wait. The median ignores a member that lies.
       - alert: RequestsWaitTooLong
-        expr: quantile by (swarm) (0.5, consensus_oldest_wait_seconds / consensus_wait_limit_seconds) > 1
+        expr: >-
+          quantile by (swarm) (0.5, consensus_oldest_wait_seconds{swarm!="", service="consensus-node"}
+          / consensus_wait_limit_seconds{swarm!="", service="consensus-node"}) > 1
         for: 1m
         labels:
           severity: critical
@@ -53,10 +58,10 @@ groups:
           runbook: https://concordat.example/docs/operating/alerts.md#requestswaittoolong
       - alert: LeaderFlapping
         expr: |
-          max by (swarm) (increase(byzantine_view_changes[10m])) > 5
+          max by (swarm) (increase(byzantine_view_changes{swarm!="", service="consensus-node"}[10m])) > 5
           and on (swarm) (
-            max by (swarm) (consensus_engine{engine="pbft"}) == 1
-            or sum by (swarm) (consensus_members{state!="healthy"}) == 0
+            max by (swarm) (consensus_engine{swarm!="", service="consensus-node", engine="pbft"}) == 1
+            or sum by (swarm) (consensus_members{swarm!="", service="consensus-node", state!="healthy"}) == 0
           )
         for: 1m
         labels:
@@ -66,7 +71,7 @@ groups:
           description: 'Members keep replacing the leader. With HotStuff, view changes are expected while a member is down, so only MemberDown fires in that case.'
           runbook: https://concordat.example/docs/operating/alerts.md#leaderflapping
       - alert: PoolNearlyFull
-        expr: consensus_pool_used_ratio > 0.8
+        expr: consensus_pool_used_ratio{swarm!="", service="consensus-node"} > 0.8
         for: 1m
         labels:
           severity: warning
@@ -76,7 +81,7 @@ groups:
           runbook: https://concordat.example/docs/operating/alerts.md#poolnearlyfull
       # All members have the same client table. The median ignores a member that lags or reports false values.
       - alert: ClientTableNearlyFull
-        expr: quantile by (swarm) (0.5, consensus_clients_used_ratio) > 0.8
+        expr: quantile by (swarm) (0.5, consensus_clients_used_ratio{swarm!="", service="consensus-node"}) > 0.8
         for: 1m
         labels:
           severity: warning

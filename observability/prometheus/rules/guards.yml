@@ -2,7 +2,7 @@ groups:
   - name: concordat-guards
     rules:
       - alert: GuardDown
-        expr: up{service=~"orchestrator|security-monitor|validator|memory-logger"} == 0
+        expr: up{swarm!="", service=~"orchestrator|security-monitor|validator|memory-logger"} == 0
         for: 2m
         labels:
           severity: warning
@@ -11,7 +11,7 @@ groups:
           description: 'The members keep deciding, but the monitoring, response or logging that this guard provides has stopped.'
           runbook: https://concordat.example/docs/operating/alerts.md#guarddown
       - alert: LogDamaged
-        expr: audit_log_damaged == 1
+        expr: audit_log_damaged{swarm!="", service="memory-logger"} == 1
         labels:
           severity: critical
         annotations:
@@ -19,7 +19,7 @@ groups:
           description: 'The audit log differs from what the logger wrote or the members witnessed. The logger writes no further entries.'
           runbook: https://concordat.example/docs/operating/alerts.md#logdamaged
       - alert: LogNotWitnessed
-        expr: audit_log_unwitnessed_seconds > 300
+        expr: audit_log_unwitnessed_seconds{swarm!="", service="memory-logger"} > 300
         for: 1m
         labels:
           severity: warning
@@ -30,8 +30,9 @@ groups:
       - alert: LogRetentionShortened
         # The second condition covers a count that rose before the first scrape.
         expr: >-
-          increase(audit_log_dropped_early_total{class=~"routine|report"}[1h]) > 0
-          or (audit_log_dropped_early_total{class=~"routine|report"} > 0 unless last_over_time(audit_log_dropped_early_total{class=~"routine|report"}[1d] offset 1h))
+          increase(audit_log_dropped_early_total{swarm!="", service="memory-logger", class=~"routine|report"}[1h]) > 0
+          or (audit_log_dropped_early_total{swarm!="", service="memory-logger", class=~"routine|report"} > 0
+          unless last_over_time(audit_log_dropped_early_total{swarm!="", service="memory-logger", class=~"routine|report"}[1d] offset 1h))
         for: 1m
         labels:
           severity: warning
@@ -42,8 +43,9 @@ groups:
       - alert: LogArchiveFull
         # The second condition covers a count that rose before the first scrape.
         expr: >-
-          increase(audit_log_dropped_early_total{class!~"routine|report"}[1h]) > 0
-          or (audit_log_dropped_early_total{class!~"routine|report"} > 0 unless last_over_time(audit_log_dropped_early_total{class!~"routine|report"}[1d] offset 1h))
+          increase(audit_log_dropped_early_total{swarm!="", service="memory-logger", class!~"routine|report"}[1h]) > 0
+          or (audit_log_dropped_early_total{swarm!="", service="memory-logger", class!~"routine|report"} > 0
+          unless last_over_time(audit_log_dropped_early_total{swarm!="", service="memory-logger", class!~"routine|report"}[1d] offset 1h))
         for: 1m
         labels:
           severity: critical
@@ -54,8 +56,9 @@ groups:
       - alert: LogHasGap
         # The second condition covers a count that rose before the first scrape.
         expr: >-
-          increase(audit_log_entries_total{kind="gap"}[1h]) > 0
-          or (audit_log_entries_total{kind="gap"} > 0 unless last_over_time(audit_log_entries_total{kind="gap"}[1d] offset 1h))
+          increase(audit_log_entries_total{swarm!="", service="memory-logger", kind="gap"}[1h]) > 0
+          or (audit_log_entries_total{swarm!="", service="memory-logger", kind="gap"} > 0
+          unless last_over_time(audit_log_entries_total{swarm!="", service="memory-logger", kind="gap"}[1d] offset 1h))
         for: 1m
         labels:
           severity: warning
@@ -64,7 +67,8 @@ groups:
           description: 'The members had deleted decisions or changes before the memory logger fetched them.'
           runbook: https://concordat.example/docs/operating/alerts.md#loghasgap
       - alert: AppointmentEnding
-        expr: guard_appointment_end_timestamp_seconds - time() < 14 * 86400
+        expr: >-
+          guard_appointment_end_timestamp_seconds{swarm!="", service=~"orchestrator|security-monitor|memory-logger"} - time() < 14 * 86400
         for: 1h
         labels:
           severity: warning

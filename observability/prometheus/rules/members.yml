@@ -2,7 +2,9 @@ groups:
   - name: concordat-members
     rules:
       - alert: NoFaultMargin
-        expr: swarm:consensus_fault_margin:median == 0 and on (swarm) max by (swarm) (sum by (swarm, node) (consensus_members)) >= 4
+        expr: >-
+          swarm:consensus_fault_margin:median == 0
+          and on (swarm) max by (swarm) (sum by (swarm, node) (consensus_members{swarm!="", service="consensus-node"})) >= 4
         for: 5m
         labels:
           severity: critical
@@ -11,7 +13,7 @@ groups:
           description: 'The swarm still decides requests, but will stop if one more member fails.'
           runbook: https://concordat.example/docs/operating/alerts.md#nofaultmargin
       - alert: ExecutionFailed
-        expr: consensus_failed_sequence > 0
+        expr: consensus_failed_sequence{swarm!="", service="consensus-node"} > 0
         labels:
           severity: critical
         annotations:
@@ -19,7 +21,7 @@ groups:
           description: 'The member serves health and snapshots, but does not vote. Its log names the sequence and the request.'
           runbook: https://concordat.example/docs/operating/alerts.md#executionfailed
       - alert: MemberDown
-        expr: up{service="consensus-node"} == 0
+        expr: up{swarm!="", service="consensus-node"} == 0
         for: 1m
         labels:
           severity: warning
@@ -29,7 +31,9 @@ groups:
           runbook: https://concordat.example/docs/operating/alerts.md#memberdown
       # With DNS or Kubernetes discovery, the `up` series disappears with the member, so MemberDown cannot fire.
       - alert: MemberMissing
-        expr: quantile by (swarm) (0.5, consensus_members{state="unreachable"}) >= 1 unless on (swarm) up{service="consensus-node"} == 0
+        expr: >-
+          quantile by (swarm) (0.5, consensus_members{swarm!="", service="consensus-node", state="unreachable"}) >= 1
+          unless on (swarm) up{swarm!="", service="consensus-node"} == 0
         for: 2m
         labels:
           severity: warning
@@ -38,7 +42,7 @@ groups:
           description: 'MemberDown is not firing, so either these members have left service discovery, or only Prometheus can reach them.'
           runbook: https://concordat.example/docs/operating/alerts.md#membermissing
       - alert: ClockWrong
-        expr: quantile by (swarm) (0.5, consensus_members{state="wrong-clock"}) >= 1
+        expr: quantile by (swarm) (0.5, consensus_members{swarm!="", service="consensus-node", state="wrong-clock"}) >= 1
         for: 1m
         labels:
           severity: warning
@@ -47,7 +51,7 @@ groups:
           description: 'These members reject the timestamps that the others propose. Each of them counts as a failed member.'
           runbook: https://concordat.example/docs/operating/alerts.md#clockwrong
       - alert: LogTimeAhead
-        expr: quantile by (swarm) (0.5, consensus_log_time_ahead_seconds) > 0
+        expr: quantile by (swarm) (0.5, consensus_log_time_ahead_seconds{swarm!="", service="consensus-node"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -56,7 +60,7 @@ groups:
           description: 'Until the clocks reach log time, budget windows, receipts and client records do not expire.'
           runbook: https://concordat.example/docs/operating/alerts.md#logtimeahead
       - alert: MemberNotReady
-        expr: consensus_ready == 0
+        expr: consensus_ready{swarm!="", service="consensus-node"} == 0
         for: 5m
         labels:
           severity: warning
@@ -65,7 +69,7 @@ groups:
           description: 'The member is running, but it is not voting, cannot reach a quorum, or is behind.'
           runbook: https://concordat.example/docs/operating/alerts.md#membernotready
       - alert: MemberBehind
-        expr: consensus_behind_sequences > 500
+        expr: consensus_behind_sequences{swarm!="", service="consensus-node"} > 500
         for: 2m
         labels:
           severity: warning
@@ -83,7 +87,8 @@ groups:
           description: 'A member sends a vote only after it is on disk, so a slow disk delays decisions.'
           runbook: https://concordat.example/docs/operating/alerts.md#fsyncslow
       - alert: EventLoopLagging
-        expr: nodejs_eventloop_lag_p99_seconds > 0.2
+        expr: >-
+          nodejs_eventloop_lag_p99_seconds{swarm!="", service=~"consensus-node|orchestrator|security-monitor|validator|memory-logger"} > 0.2
         for: 5m
         labels:
           severity: warning
@@ -92,7 +97,9 @@ groups:
           description: 'The process is overloaded or paused, so its heartbeats and votes are late.'
           runbook: https://concordat.example/docs/operating/alerts.md#eventlooplagging
       - alert: DescriptorsRunningOut
-        expr: process_open_fds / process_max_fds > 0.8
+        expr: >-
+          process_open_fds{swarm!="", service=~"consensus-node|orchestrator|security-monitor|validator|memory-logger"}
+          / process_max_fds{swarm!="", service=~"consensus-node|orchestrator|security-monitor|validator|memory-logger"} > 0.8
         for: 5m
         labels:
           severity: warning
@@ -101,7 +108,9 @@ groups:
           description: 'At the limit, the process cannot open connections or files, and a member stops.'
           runbook: https://concordat.example/docs/operating/alerts.md#descriptorsrunningout
       - alert: DiskNearlyFull
-        expr: storage_free_bytes < 0.1 * storage_size_bytes or storage_free_bytes < 256 * 1024 * 1024
+        expr: >-
+          storage_free_bytes{swarm!="", service=~"consensus-node|memory-logger"} < 0.1 * storage_size_bytes{swarm!="", service=~"consensus-node|memory-logger"}
+          or storage_free_bytes{swarm!="", service=~"consensus-node|memory-logger"} < 256 * 1024 * 1024
         for: 5m
         labels:
           severity: warning
@@ -111,7 +120,7 @@ groups:
           runbook: https://concordat.example/docs/operating/alerts.md#disknearlyfull
 
       - alert: DiskRejectsWrites
-        expr: storage_rejecting_writes == 1
+        expr: storage_rejecting_writes{swarm!="", service="consensus-node"} == 1
         for: 1m
         labels:
           severity: critical

@@ -3,7 +3,7 @@ groups:
     rules:
       # All members have the same state. The median ignores a member that lags or reports false values.
       - alert: StateNearlyFull
-        expr: quantile by (swarm, limit) (0.5, state_used_ratio) > 0.8
+        expr: quantile by (swarm, limit) (0.5, state_used_ratio{swarm!="", service="consensus-node"}) > 0.8
         for: 1m
         labels:
           severity: warning
@@ -12,7 +12,7 @@ groups:
           description: 'At the limit, members reject writes, leases and locks that need more space.'
           runbook: https://concordat.example/docs/operating/alerts.md#statenearlyfull
       - alert: ShareNearlyFull
-        expr: quantile by (swarm, party, limit) (0.5, state_share_used_ratio) > 0.8
+        expr: quantile by (swarm, party, limit) (0.5, state_share_used_ratio{swarm!="", service="consensus-node"}) > 0.8
         for: 1m
         labels:
           severity: warning
@@ -22,7 +22,7 @@ groups:
           runbook: https://concordat.example/docs/operating/alerts.md#sharenearlyfull
       # Each member reports only its own party's clients.
       - alert: QuotaNearlyFull
-        expr: max by (swarm, node) (state_clients_near_quota) > 0
+        expr: max by (swarm, node) (state_clients_near_quota{swarm!="", service="consensus-node"}) > 0
         for: 1m
         labels:
           severity: warning
@@ -31,7 +31,7 @@ groups:
           description: 'At the limit, members reject the writes and ticket requests of that client. The log of this member names it.'
           runbook: https://concordat.example/docs/operating/alerts.md#quotanearlyfull
       - alert: ClientExpiring
-        expr: max by (swarm, node) (state_clients_expiring) > 0
+        expr: max by (swarm, node) (state_clients_expiring{swarm!="", service="consensus-node"}) > 0
         for: 1m
         labels:
           severity: warning
@@ -40,7 +40,7 @@ groups:
           description: 'After its expiry, members refuse all calls of that client. The log of this member names it.'
           runbook: https://concordat.example/docs/operating/alerts.md#clientexpiring
       - alert: PolicyUnsatisfiable
-        expr: max by (swarm) (state_policies_unsatisfiable) > 0
+        expr: max by (swarm) (state_policies_unsatisfiable{swarm!="", service="consensus-node"}) > 0
         for: 1m
         labels:
           severity: warning

@@ -3,7 +3,7 @@ groups:
     rules:
       # All members have the same tickets. The median ignores a member that lags or reports false values.
       - alert: TicketsUnsure
-        expr: quantile by (swarm) (0.5, tickets_open{state="unsure"}) >= 1
+        expr: quantile by (swarm) (0.5, tickets_open{swarm!="", service="consensus-node", state="unsure"}) >= 1
         for: 1m
         labels:
           severity: warning
@@ -15,8 +15,11 @@ groups:
       # Most members must report the budget. Otherwise a Byzantine member could invent a budget and determine its median alone.
       - alert: BudgetNearlySpent
         expr: >-
-          quantile by (swarm, budget) (0.5, (ticket_budget_spent + ticket_budget_reserved) / (ticket_budget_limit > 0)) > 0.8
-          and count by (swarm, budget) (ticket_budget_limit) > on (swarm) group_left () count by (swarm) (tickets_oldest_asked_seconds) / 2
+          quantile by (swarm, budget) (0.5,
+          (ticket_budget_spent{swarm!="", service="consensus-node"} + ticket_budget_reserved{swarm!="", service="consensus-node"})
+          / (ticket_budget_limit{swarm!="", service="consensus-node"} > 0)) > 0.8
+          and count by (swarm, budget) (ticket_budget_limit{swarm!="", service="consensus-node"})
+          > on (swarm) group_left () count by (swarm) (tickets_oldest_asked_seconds{swarm!="", service="consensus-node"}) / 2
         for: 1m
         labels:
           severity: warning
@@ -26,7 +29,7 @@ groups:
           runbook: https://concordat.example/docs/operating/alerts.md#budgetnearlyspent
 
       - alert: NobodyVotes
-        expr: quantile by (swarm) (0.5, tickets_oldest_asked_seconds) > 900
+        expr: quantile by (swarm) (0.5, tickets_oldest_asked_seconds{swarm!="", service="consensus-node"}) > 900
         for: 1m
         labels:
           severity: warning

@@ -48,9 +48,18 @@ tests:
   - name: one certificate expires in a week and another in a month, and a process without one raises no alert
     interval: 15s
     input_series:
-      - { series: 'tls_certificate_end_timestamp_seconds{swarm="s", node="n0", use="http"}', values: '604800x300' }
-      - { series: 'tls_certificate_end_timestamp_seconds{swarm="s", node="n1", use="http"}', values: '2592000x300' }
-      - { series: 'tls_certificate_end_timestamp_seconds{swarm="s", node="n1", use="nats"}', values: '0x300' }
+      - {
+          series: 'tls_certificate_end_timestamp_seconds{swarm="s", service="consensus-node", node="n0", use="http"}',
+          values: '604800x300',
+        }
+      - {
+          series: 'tls_certificate_end_timestamp_seconds{swarm="s", service="consensus-node", node="n1", use="http"}',
+          values: '2592000x300',
+        }
+      - {
+          series: 'tls_certificate_end_timestamp_seconds{swarm="s", service="consensus-node", node="n1", use="nats"}',
+          values: '0x300',
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 62m
@@ -60,7 +69,10 @@ tests:
   - name: the broker's certificate expires after 70 minutes
     interval: 15s
     input_series:
-      - { series: 'tls_certificate_end_timestamp_seconds{swarm="s", node="n0", use="broker"}', values: '4200x300' }
+      - {
+          series: 'tls_certificate_end_timestamp_seconds{swarm="s", service="consensus-node", node="n0", use="broker"}',
+          values: '4200x300',
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 69m

@@ -32,7 +32,10 @@ tests:
   - name: the audit log drops decisions early
     interval: 1m
     input_series:
-      - { series: 'audit_log_dropped_early_total{class="routine", swarm="s", node="log"}', values: '0x4 9000x70' }
+      - {
+          series: 'audit_log_dropped_early_total{class="routine", swarm="s", service="memory-logger", node="log"}',
+          values: '0x4 9000x70',
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
@@ -45,7 +48,10 @@ tests:
   - name: the audit log drops tickets early
     interval: 1m
     input_series:
-      - { series: 'audit_log_dropped_early_total{class="ticket", swarm="s", node="log"}', values: '0x4 3x70' }
+      - {
+          series: 'audit_log_dropped_early_total{class="ticket", swarm="s", service="memory-logger", node="log"}',
+          values: '0x4 3x70',
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
@@ -58,7 +64,10 @@ tests:
   - name: the memory logger records a gap before its first scrape
     interval: 1m
     input_series:
-      - { series: 'audit_log_entries_total{kind="gap", swarm="s", node="log"}', values: '1x75' }
+      - {
+          series: 'audit_log_entries_total{kind="gap", swarm="s", service="memory-logger", node="log"}',
+          values: '1x75',
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m

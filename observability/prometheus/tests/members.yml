@@ -180,8 +180,8 @@ tests:
   - name: one member rejects new writes, and another does not
     interval: 15s
     input_series:
-      - { series: 'storage_rejecting_writes{swarm="s", node="n0"}', values: '1x12' }
-      - { series: 'storage_rejecting_writes{swarm="s", node="n1"}', values: '0x12' }
+      - { series: 'storage_rejecting_writes{swarm="s", service="consensus-node", node="n0"}', values: '1x12' }
+      - { series: 'storage_rejecting_writes{swarm="s", service="consensus-node", node="n1"}', values: '0x12' }
     promql_expr_test:
       - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -191,12 +191,12 @@ tests:
   - name: a large disk has 9 % free, a small one 200 MB, and a third one 11 %
     interval: 15s
     input_series:
-      - { series: 'storage_free_bytes{swarm="s", node="n0"}', values: '9000000000x40' }
-      - { series: 'storage_size_bytes{swarm="s", node="n0"}', values: '100000000000x40' }
-      - { series: 'storage_free_bytes{swarm="s", node="n1"}', values: '200000000x40' }
-      - { series: 'storage_size_bytes{swarm="s", node="n1"}', values: '1000000000x40' }
-      - { series: 'storage_free_bytes{swarm="s", node="n2"}', values: '11000000000x40' }
-      - { series: 'storage_size_bytes{swarm="s", node="n2"}', values: '100000000000x40' }
+      - { series: 'storage_free_bytes{swarm="s", service="consensus-node", node="n0"}', values: '9000000000x40' }
+      - { series: 'storage_size_bytes{swarm="s", service="consensus-node", node="n0"}', values: '100000000000x40' }
+      - { series: 'storage_free_bytes{swarm="s", service="consensus-node", node="n1"}', values: '200000000x40' }
+      - { series: 'storage_size_bytes{swarm="s", service="consensus-node", node="n1"}', values: '1000000000x40' }
+      - { series: 'storage_free_bytes{swarm="s", service="consensus-node", node="n2"}', values: '11000000000x40' }
+      - { series: 'storage_size_bytes{swarm="s", service="consensus-node", node="n2"}', values: '100000000000x40' }
     promql_expr_test:
       - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 6m

@@ -367,8 +367,14 @@ tests:
           values: '0x240',
         }
       - { series: 'audit_log_damaged{swarm="s", service="memory-logger", node="memory-logger"}', values: '0x240' }
-      - { series: 'audit_log_dropped_early_total{swarm="s", node="memory-logger", class="routine"}', values: '0x240' }
-      - { series: 'audit_log_entries_total{swarm="s", node="memory-logger", kind="decision"}', values: '0+50x240' }
+      - {
+          series: 'audit_log_dropped_early_total{swarm="s", service="memory-logger", node="memory-logger", class="routine"}',
+          values: '0x240',
+        }
+      - {
+          series: 'audit_log_entries_total{swarm="s", service="memory-logger", node="memory-logger", kind="decision"}',
+          values: '0+50x240',
+        }
       - {
           series: 'audit_log_unwitnessed_seconds{swarm="s", service="memory-logger", node="memory-logger"}',
           values: '0 15 0 0 30 0x240',

@@ -1,33 +1,54 @@
 import {
   BytesIEC,
   BytesPerSecondIEC,
-  DateTimeFromNow,
   MessagesPerSecond,
   Number as Count,
+  OpsPerSecond,
   Seconds,
 } from '@grafana/grafana-foundation-sdk/units';
 import { createDashboard } from './dashboard';
-import { figure, highIsGood, lines, lowIsGood, timeline } from './panels';
+import { figure, lines, lowIsGood, timeLeft, timeline } from './panels';
+import {
+  ALL_MEMBERS,
+  ALL_SERVICES,
+  down,
+  DOWN_STATE,
+  LOGGER,
+  MEMBERS,
+  ofServices,
+  orDown,
+  running,
+  YES_NO,
+} from './queries';
 
-const NODES = 'swarm="$swarm", node=~"$node"';
+const NODES = `${ofServices(ALL_SERVICES)}, node=~"$node"`;
 
 const now = [
   figure({
     title: 'Disconnected processes',
-    description: 'Processes that have no connection to the broker. See the alert BrokerUnreachable.',
+    description:
+      'Processes that are down, or have no connection to the broker. See the alerts MemberDown, GuardDown and BrokerUnreachable.',
     width: 5,
     unit: Count,
-    queries: [{ expr: `count(bus_connected{${NODES}} == 0) or vector(0)`, legend: 'processes' }],
+    queries: [
+      {
+        expr: `max by (service, node) (bus_connected{${NODES}} or up{${NODES}} == 0) == bool 0`,
+        legend: 'processes',
+        merge: 'sum',
+      },
+    ],
     colors: lowIsGood(1, 2),
+    unless: [],
   }),
   figure({
-    title: 'Dropped messages',
+    title: 'Messages dropped',
     description:
       'Messages dropped by all processes in five minutes. Members request missing messages again. If there are more than a few, see the alert BrokerDrops.',
     width: 5,
     unit: Count,
-    queries: [{ expr: `sum(increase(bus_dropped_messages_total{${NODES}}[5m]))`, legend: 'dropped' }],
+    queries: [{ expr: `increase(bus_dropped_messages_total{${NODES}}[5m])`, legend: 'dropped', merge: 'sum' }],
     colors: lowIsGood(1, 1_000),
+    unless: [down(NODES)],
   }),
   figure({
     title: 'Slowest disk',
@@ -35,8 +56,10 @@ const now = [
       'The highest 99th percentile of fsync time among the members. Each decision waits for several fsyncs. Above 100 ms, see the alert FsyncSlow.',
     width: 5,
     unit: Seconds,
-    queries: [{ expr: `max(node:storage_fsync_seconds:p99_5m{${NODES}})`, legend: 'fsync' }],
+    queries: [{ expr: 'node:storage_fsync_seconds:p99_5m{swarm="$swarm"} >= 0', legend: 'fsync' }],
     colors: lowIsGood(0.05, 0.1),
+    unless: [down(ALL_MEMBERS)],
+    otherwise: running(ALL_MEMBERS, 'IDLE'),
   }),
   figure({
     title: 'Audit log witness delay',
@@ -44,24 +67,17 @@ const now = [
       'How long audit log entries have waited without the members witnessing any. See the alert LogNotWitnessed.',
     width: 5,
     unit: Seconds,
-    queries: [
-      { expr: 'max(audit_log_unwitnessed_seconds{swarm="$swarm"})', legend: 'log' },
-      { expr: 'audit_log_archive_bytes{swarm="$swarm"}', legend: 'archive' },
-    ],
+    queries: [{ expr: `audit_log_unwitnessed_seconds{${LOGGER}}`, legend: 'log' }],
     colors: lowIsGood(60, 300),
+    unless: [down(LOGGER)],
   }),
   figure({
     title: 'Next TLS certificate expiry',
     description:
-      'The earliest expiry among the TLS certificates of the processes, the broker and its authority. See the alert CertificateEnding.',
-    unit: DateTimeFromNow,
-    queries: [
-      {
-        expr: `min(tls_certificate_end_timestamp_seconds{${NODES}} > 0) * 1000 or vector(0)`,
-        legend: 'ends',
-      },
-    ],
-    words: { 0: { text: 'NONE', color: 'blue' } },
+      'The time until the first TLS certificate of the processes, the broker or its authority expires. See the alert CertificateEnding.',
+    ...timeLeft(`tls_certificate_end_timestamp_seconds{${NODES}} > 0`),
+    unless: [down(NODES)],
+    otherwise: running(NODES, 'NONE'),
   }),
 ];
 
@@ -71,8 +87,8 @@ const broker = [
     description:
       'If all processes are red at the same time, the broker is down. If only one is red, check its network path and its broker permissions.',
     unit: Count,
-    queries: [{ expr: `bus_connected{${NODES}}`, legend: '{{node}}' }],
-    words: { 0: { text: 'no', color: 'red' }, 1: { text: 'yes', color: 'green' } },
+    queries: [{ expr: orDown('bus_connected', NODES), legend: '{{node}}' }],
+    words: { ...YES_NO, ...DOWN_STATE },
   }),
   lines({
     title: 'Reconnects',
@@ -88,8 +104,9 @@ const broker = [
     unit: MessagesPerSecond,
     queries: [
       {
-        expr: `sum by (node, reason) (rate(bus_dropped_messages_total{${NODES}}[$__rate_interval]))`,
+        expr: `rate(bus_dropped_messages_total{${NODES}}[$__rate_interval])`,
         legend: '{{node}}, {{reason}}',
+        merge: 'sum',
       },
     ],
   }),
@@ -99,7 +116,7 @@ const broker = [
       'Bytes that members send to the broker. The broker delivers each broadcast to all other members and to the guards.',
     unit: BytesPerSecondIEC,
     queries: [
-      { expr: `sum by (node) (rate(consensus_sent_bytes_total{${NODES}}[$__rate_interval]))`, legend: '{{node}}' },
+      { expr: `rate(consensus_sent_bytes_total{${MEMBERS}}[$__rate_interval])`, legend: '{{node}}', merge: 'sum' },
     ],
   }),
 ];
@@ -110,15 +127,15 @@ const storage = [
     description:
       'The 99th percentile of fsync time. If only one member is slow, check its disk and any other workloads that share the disk.',
     unit: Seconds,
-    queries: [{ expr: `node:storage_fsync_seconds:p99_5m{${NODES}}`, legend: '{{node}}' }],
+    queries: [{ expr: 'node:storage_fsync_seconds:p99_5m{swarm="$swarm", node=~"$node"}', legend: '{{node}}' }],
     colors: lowIsGood(0.05, 0.1),
   }),
   lines({
     title: 'Group commits per second',
     description:
       'Under load, one fsync covers many votes. If fsyncs are frequent and slow, the disk limits the throughput of the swarm.',
-    unit: MessagesPerSecond,
-    queries: [{ expr: `rate(storage_fsync_duration_seconds_count{${NODES}}[$__rate_interval])`, legend: '{{node}}' }],
+    unit: OpsPerSecond,
+    queries: [{ expr: `rate(storage_fsync_duration_seconds_count{${MEMBERS}}[$__rate_interval])`, legend: '{{node}}' }],
   }),
   lines({
     title: 'Free disk space',
@@ -131,7 +148,7 @@ const storage = [
     title: 'Data directory size',
     description: "The size of each member's data directory. It levels off below RETAIN_MEBIBYTES, if a limit applies.",
     unit: BytesIEC,
-    queries: [{ expr: `storage_used_bytes{${NODES}}`, legend: '{{node}}' }],
+    queries: [{ expr: `storage_used_bytes{${MEMBERS}}`, legend: '{{node}}' }],
   }),
   lines({
     title: 'Disk growth',
@@ -147,7 +164,7 @@ const storage = [
     unit: Count,
     queries: [
       {
-        expr: `consensus_executed_sequence{${NODES}} - consensus_oldest_sequence{${NODES}}`,
+        expr: `consensus_executed_sequence{${MEMBERS}} - consensus_oldest_sequence{${MEMBERS}}`,
         legend: '{{node}}',
       },
     ],
@@ -158,9 +175,9 @@ const storage = [
       'Entries written to disk, entries witnessed by the members, and the last decision that the logger processed. All three should grow together.',
     unit: Count,
     queries: [
-      { expr: 'audit_log_size{swarm="$swarm"}', legend: 'written' },
-      { expr: 'audit_log_witnessed_size{swarm="$swarm"}', legend: 'witnessed' },
-      { expr: 'audit_log_sequence{swarm="$swarm"}', legend: 'last decision' },
+      { expr: `audit_log_size{${LOGGER}}`, legend: 'written' },
+      { expr: `audit_log_witnessed_size{${LOGGER}}`, legend: 'witnessed' },
+      { expr: `audit_log_sequence{${LOGGER}}`, legend: 'last decision' },
     ],
   }),
   lines({
@@ -168,14 +185,17 @@ const storage = [
     description:
       'Entries written since the logger started. A gap entry records decisions or changes that no member stores any more.',
     unit: Count,
-    queries: [{ expr: 'audit_log_entries_total{swarm="$swarm"}', legend: '{{kind}}' }],
+    queries: [{ expr: `audit_log_entries_total{${LOGGER}}`, legend: '{{kind}}' }],
   }),
   lines({
     title: 'Audit log size',
     description:
       'The size of the audit log files and of the archive. Their limits are LOG_MEBIBYTES_MAX and ARCHIVE_MEBIBYTES_MAX.',
     unit: BytesIEC,
-    queries: [{ expr: 'audit_log_bytes{swarm="$swarm"}', legend: 'log' }],
+    queries: [
+      { expr: `audit_log_bytes{${LOGGER}}`, legend: 'log' },
+      { expr: `audit_log_archive_bytes{${LOGGER}}`, legend: 'archive' },
+    ],
   }),
 ];
 
@@ -187,22 +207,21 @@ const processes = [
     unit: BytesIEC,
     queries: [{ expr: `process_resident_memory_bytes{${NODES}}`, legend: '{{node}}' }],
   }),
-  lines({
+  timeline({
     title: 'Processes up',
     description: 'Whether Prometheus can scrape each process. See the alerts MemberDown and GuardDown.',
     unit: Count,
     queries: [{ expr: `up{${NODES}}`, legend: '{{node}}' }],
-    colors: highIsGood(1, 1),
+    words: YES_NO,
   }),
 ];
 
 /** The dashboard for the infrastructure that members depend on: the broker and the disks. */
 export const brokerAndStorageDashboard = createDashboard({
   uid: 'concordat-broker-and-storage',
-  title: 'Concordat: NATS and storage',
   description: 'Whether the broker delivers messages, and how fast the disks store votes and decisions.',
   nodes: 'any',
-  services: '.+',
+  services: ALL_SERVICES,
   rows: [
     ['', now],
     ['NATS', broker],

@@ -13,12 +13,20 @@ import {
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { type BuiltPanel } from './panels';
+import { MEMBER_SERVICE, ofServices } from './queries';
+
+/** The name of each dashboard, by its id. */
+const NAMES = {
+  'concordat-swarm': 'swarm',
+  'concordat-member': 'member',
+  'concordat-security': 'security',
+  'concordat-broker-and-storage': 'NATS and storage',
+};
 
 /** The definition of a dashboard. */
 export interface DashboardOptions {
   /** The dashboard's id in Grafana URLs. It is also the file name. */
-  readonly uid: string;
-  readonly title: string;
+  readonly uid: keyof typeof NAMES;
   readonly description: string;
   /** Whether the `$node` variable selects one node or any number of nodes. */
   readonly nodes: 'one' | 'any';
@@ -59,6 +67,19 @@ const choice = (name: string, label: string, query: string): QueryVariableBuilde
     .refresh(VariableRefresh.OnTimeRangeChanged)
     .sort(VariableSort.NaturalAsc);
 
+/** Links to the other dashboards. A link omits `$node`, whose value may be invalid there, as All is for one member. */
+const linksFrom = (uid: string): DashboardLink[] =>
+  Object.entries(NAMES)
+    .filter(([other]) => other !== uid)
+    .map(([other, name]) =>
+      new DashboardLinkBuilder(name)
+        .type(DashboardLinkType.Link)
+        .icon('dashboard')
+        .url(`/d/${other}?\${datasource:queryparam}&\${swarm:queryparam}`)
+        .keepTime(true)
+        .build(),
+    );
+
 /** Lays out the panels from left to right, with each row below the previous one. */
 function placed(rows: DashboardOptions['rows']): (Panel | RowPanel)[] {
   const all: (Panel | RowPanel)[] = [];
@@ -81,27 +102,24 @@ function placed(rows: DashboardOptions['rows']): (Panel | RowPanel)[] {
  * Builds a dashboard with selectors for the data source, the swarm and the nodes, and with links to the other
  * dashboards.
  */
-export function createDashboard({ nodes, services, rows, ...named }: DashboardOptions): Dashboard {
-  const node = choice('node', 'Node', `label_values(up{swarm="$swarm", service=~"${services}"}, node)`);
+export function createDashboard({ nodes, services, rows, uid, description }: DashboardOptions): Dashboard {
+  const node = choice('node', 'Node', `label_values(up{${ofServices(services)}}, node)`);
   const variables = [
     new DatasourceVariableBuilder('datasource').label('Prometheus').type('prometheus'),
-    choice('swarm', 'Swarm', 'label_values(up{service="consensus-node"}, swarm)'),
+    choice('swarm', 'Swarm', `label_values(up{swarm!="", service="${MEMBER_SERVICE}"}, swarm)`),
     nodes === 'one' ? node : node.multi(true).includeAll(true).allValue('.+'),
   ];
-  const others = new DashboardLinkBuilder('Concordat')
-    .type(DashboardLinkType.Dashboards)
-    .tags([TAG])
-    .includeVars(true)
-    .keepTime(true);
   return {
-    ...named,
+    uid,
+    title: `Concordat: ${NAMES[uid]}`,
+    description,
     tags: [TAG],
     schemaVersion: SCHEMA_VERSION,
     refresh: '10s',
     time: { from: 'now-1h', to: 'now' },
     timezone: 'browser',
     graphTooltip: DashboardCursorSync.Crosshair,
-    links: [others.build()],
+    links: linksFrom(uid),
     templating: { list: variables.map((variable) => variable.build()) },
     panels: placed(rows),
   };

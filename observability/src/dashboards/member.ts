@@ -8,8 +8,10 @@ import {
 } from '@grafana/grafana-foundation-sdk/units';
 import { createDashboard } from './dashboard';
 import { figure, highIsGood, lines, lowIsGood } from './panels';
+import { ALL_MEMBERS, down, MEMBER_SERVICE } from './queries';
 
-const MEMBER = 'swarm="$swarm", service="consensus-node", node="$node"';
+const MEMBER = `${ALL_MEMBERS}, node="$node"`;
+const unless = [down(MEMBER)];
 
 const now = [
   figure({
@@ -20,6 +22,7 @@ const now = [
     queries: [{ expr: `consensus_ready{${MEMBER}}`, legend: 'ready' }],
     colors: highIsGood(0, 1),
     words: { 0: { text: 'NO', color: 'red' }, 1: { text: 'YES', color: 'green' } },
+    unless,
   }),
   figure({
     title: 'Sequences behind',
@@ -28,6 +31,7 @@ const now = [
     unit: Count,
     queries: [{ expr: `consensus_behind_sequences{${MEMBER}}`, legend: 'behind' }],
     colors: lowIsGood(128, 500),
+    unless,
   }),
   figure({
     title: 'Epoch and view',
@@ -37,6 +41,7 @@ const now = [
       { expr: `consensus_epoch{${MEMBER}}`, legend: 'epoch' },
       { expr: `consensus_view{${MEMBER}}`, legend: 'view' },
     ],
+    unless,
   }),
   figure({
     title: 'Pool',
@@ -45,6 +50,7 @@ const now = [
     unit: PercentUnit,
     queries: [{ expr: `consensus_pool_used_ratio{${MEMBER}}`, legend: 'used' }],
     colors: lowIsGood(0.5, 0.8),
+    unless,
   }),
   figure({
     title: 'Client table',
@@ -53,20 +59,23 @@ const now = [
     unit: PercentUnit,
     queries: [{ expr: `consensus_clients_used_ratio{${MEMBER}}`, legend: 'used' }],
     colors: lowIsGood(0.5, 0.8),
+    unless,
   }),
   figure({
     title: 'Engine',
     description: 'The consensus algorithm that orders requests. It is chosen in the genesis and cannot be changed.',
     unit: Count,
     queries: [{ expr: `consensus_engine{${MEMBER}}`, legend: '{{engine}}' }],
-    words: { 0: { text: 'no', color: 'text' }, 1: { text: 'yes', color: 'blue' } },
+    words: { 0: { text: 'no', color: 'gray' }, 1: { text: 'yes', color: 'blue' } },
+    unless,
   }),
   figure({
     title: 'Uptime',
     description:
       'Time since the process started. If it restarted unexpectedly, read the last log lines before the restart.',
     unit: Seconds,
-    queries: [{ expr: `time() - process_start_time_seconds{${MEMBER}}`, legend: 'up' }],
+    queries: [{ expr: `clamp_min(time() - process_start_time_seconds{${MEMBER}}, 0)`, legend: 'up', merge: 'min' }],
+    unless,
   }),
 ];
 
@@ -142,8 +151,8 @@ const messages = [
     description: 'Bytes that the member sends and receives, including the snapshots and chunks of state transfers.',
     unit: BytesPerSecondIEC,
     queries: [
-      { expr: `sum(rate(consensus_received_bytes_total{${MEMBER}}[$__rate_interval]))`, legend: 'received' },
-      { expr: `sum(rate(consensus_sent_bytes_total{${MEMBER}}[$__rate_interval]))`, legend: 'sent' },
+      { expr: `rate(consensus_received_bytes_total{${MEMBER}}[$__rate_interval])`, legend: 'received', merge: 'sum' },
+      { expr: `rate(consensus_sent_bytes_total{${MEMBER}}[$__rate_interval])`, legend: 'sent', merge: 'sum' },
     ],
   }),
   lines({
@@ -236,10 +245,9 @@ const machine = [
 /** The dashboard with the details of one member. */
 export const memberDashboard = createDashboard({
   uid: 'concordat-member',
-  title: 'Concordat: member',
   description: 'Details of one member: its log position, its messages, and its process.',
   nodes: 'one',
-  services: 'consensus-node',
+  services: MEMBER_SERVICE,
   rows: [
     ['', now],
     ['Order', order],

@@ -1,18 +1,24 @@
 import { BytesIEC, Number as Count, PercentUnit, RequestsPerSecond } from '@grafana/grafana-foundation-sdk/units';
 import { type BuiltPanel, lines, lowIsGood } from './panels';
+import { MEMBERS, type Query } from './queries';
 
-/** Every member executes every call, so the rates are not summed. Without an application, the query returns 0. */
-const appRate = (metric: string, labels: string, members: string): string =>
-  `max by (${labels}) (rate(${metric}{${members}}[$__rate_interval])) or on () vector(0)`;
+const NO_APPLICATIONS = 'No member reports an application';
 
-/** Returns the panels about keys, leases, locks and applications. `members` is the label selector for their queries. */
-export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
+/** Every member executes every call, so the rates are not summed. */
+const appRate = (metric: string, legend: string): Query => ({
+  expr: `rate(${metric}{${MEMBERS}}[$__rate_interval])`,
+  legend,
+  merge: 'median',
+});
+
+/** The panels about keys, leases, locks and applications. */
+export const sharedStatePanels: readonly BuiltPanel[] = [
   lines({
     title: 'Shared state usage',
     description:
       'The fraction of each limit that is used. At 100 %, writes are rejected with STATE_FULL. See the alert StateNearlyFull.',
     unit: PercentUnit,
-    queries: [{ expr: `max by (limit) (state_used_ratio{${members}})`, legend: '{{limit}}' }],
+    queries: [{ expr: `state_used_ratio{${MEMBERS}}`, legend: '{{limit}}', merge: 'median' }],
     colors: lowIsGood(0.8, 1),
   }),
   lines({
@@ -21,16 +27,18 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
       'Writes and linearizable reads. no_quorum: a read or renewal had to be ordered. CONFLICT: a client lost a race. LEASE_ENDED: a client renewed its lease too late. STATE_FULL: see the alert StateNearlyFull.',
     unit: RequestsPerSecond,
     queries: [
-      { expr: `max by (result) (rate(state_requests_total{${members}}[$__rate_interval]))`, legend: '{{result}}' },
+      { expr: `rate(state_requests_total{${MEMBERS}}[$__rate_interval])`, legend: '{{result}}', merge: 'median' },
       {
-        expr: `sum by (result) (rate(state_unordered_reads_total{${members}}[$__rate_interval]))`,
+        expr: `rate(state_unordered_reads_total{${MEMBERS}}[$__rate_interval])`,
         legend: 'unordered reads: {{result}}',
+        merge: 'sum',
       },
       {
-        expr: `sum by (result) (rate(state_keep_alives_total{${members}}[$__rate_interval]))`,
+        expr: `rate(state_keep_alives_total{${MEMBERS}}[$__rate_interval])`,
         legend: 'keep-alives: {{result}}',
+        merge: 'sum',
       },
-      { expr: `max(deriv(state_revision{${members}}[$__rate_interval]))`, legend: 'new revisions' },
+      { expr: `deriv(state_revision{${MEMBERS}}[$__rate_interval])`, legend: 'new revisions', merge: 'median' },
     ],
   }),
   lines({
@@ -38,7 +46,7 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     description:
       'The fullest limit of each share. ~pool is the share of the keys that no party admitted. A share without limits stays at 0. See the alert ShareNearlyFull.',
     unit: PercentUnit,
-    queries: [{ expr: `max by (party) (state_share_used_ratio{${members}})`, legend: '{{party}}' }],
+    queries: [{ expr: `state_share_used_ratio{${MEMBERS}}`, legend: '{{party}}', merge: 'median' }],
     colors: lowIsGood(0.8, 1),
   }),
   lines({
@@ -46,10 +54,10 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     description: 'The clients of each party. A revoked client counts until it is freed.',
     unit: Count,
     queries: [
-      { expr: `max by (party) (state_admitted_clients{${members}})`, legend: '{{party}}' },
-      { expr: `state_clients_near_quota{${members}}`, legend: '{{node}}: quota nearly full' },
-      { expr: `state_clients_expiring{${members}}`, legend: '{{node}}: expiring' },
-      { expr: `max(state_policies_unsatisfiable{${members}})`, legend: 'policies with too few approvers' },
+      { expr: `state_admitted_clients{${MEMBERS}}`, legend: '{{party}}', merge: 'median' },
+      { expr: `state_clients_near_quota{${MEMBERS}}`, legend: '{{node}}: quota nearly full' },
+      { expr: `state_clients_expiring{${MEMBERS}}`, legend: '{{node}}: expiring' },
+      { expr: `state_policies_unsatisfiable{${MEMBERS}}`, legend: 'policies with too few approvers', merge: 'median' },
     ],
   }),
   lines({
@@ -59,11 +67,11 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     unit: BytesIEC,
     width: 8,
     queries: [
-      { expr: `max(state_bytes{${members}})`, legend: 'state' },
-      { expr: `max(state_limit_bytes{${members}})`, legend: 'limit of the state' },
-      { expr: `max(state_idempotency_bytes{${members}})`, legend: 'idempotency records' },
-      { expr: `max(state_history_bytes{${members}})`, legend: 'history' },
-      { expr: `max(state_limit_history_bytes{${members}})`, legend: 'limit of the history' },
+      { expr: `state_bytes{${MEMBERS}}`, legend: 'state', merge: 'median' },
+      { expr: `state_limit_bytes{${MEMBERS}}`, legend: 'limit of the state', merge: 'median' },
+      { expr: `state_idempotency_bytes{${MEMBERS}}`, legend: 'idempotency records', merge: 'median' },
+      { expr: `state_history_bytes{${MEMBERS}}`, legend: 'history', merge: 'median' },
+      { expr: `state_limit_history_bytes{${MEMBERS}}`, legend: 'limit of the history', merge: 'median' },
     ],
   }),
   lines({
@@ -72,8 +80,8 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     unit: Count,
     width: 8,
     queries: [
-      { expr: `max(state_keys{${members}})`, legend: 'keys' },
-      { expr: `max(state_limit_keys{${members}})`, legend: 'limit' },
+      { expr: `state_keys{${MEMBERS}}`, legend: 'keys', merge: 'median' },
+      { expr: `state_limit_keys{${MEMBERS}}`, legend: 'limit', merge: 'median' },
     ],
   }),
   lines({
@@ -83,9 +91,13 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     unit: Count,
     width: 8,
     queries: [
-      { expr: `max(state_leases{${members}})`, legend: 'leases' },
-      { expr: `max(state_limit_leases{${members}})`, legend: 'limit' },
-      { expr: `max(increase(state_leases_expired_total{${members}}[5m]))`, legend: 'expired in five minutes' },
+      { expr: `state_leases{${MEMBERS}}`, legend: 'leases', merge: 'median' },
+      { expr: `state_limit_leases{${MEMBERS}}`, legend: 'limit', merge: 'median' },
+      {
+        expr: `increase(state_leases_expired_total{${MEMBERS}}[5m])`,
+        legend: 'expired in five minutes',
+        merge: 'median',
+      },
     ],
   }),
   lines({
@@ -93,7 +105,8 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
     description: 'The calls and queries of each deployed application, including those that failed.',
     unit: RequestsPerSecond,
     width: 8,
-    queries: [{ expr: appRate('app_calls_total', 'application, kind', members), legend: '{{application}} {{kind}}' }],
+    queries: [appRate('app_calls_total', '{{application}} {{kind}}')],
+    empty: NO_APPLICATIONS,
   }),
   lines({
     title: 'Failures of applications',
@@ -101,9 +114,8 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
       'APP_ERROR: the code threw an error. APP_LIMIT: a call exceeded a limit. STATE_FULL: the quota or the state is full. If failures rise after a deployment, roll it back.',
     unit: RequestsPerSecond,
     width: 8,
-    queries: [
-      { expr: appRate('app_failures_total', 'application, error', members), legend: '{{application}} {{error}}' },
-    ],
+    queries: [appRate('app_failures_total', '{{application}} {{error}}')],
+    empty: NO_APPLICATIONS,
   }),
   lines({
     title: 'Steps of applications per second',
@@ -111,6 +123,7 @@ export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
       'The work that each application causes on every member. Members delay the calls of expensive functions.',
     unit: Count,
     width: 8,
-    queries: [{ expr: appRate('app_steps_total', 'application', members), legend: '{{application}}' }],
+    queries: [appRate('app_steps_total', '{{application}}')],
+    empty: NO_APPLICATIONS,
   }),
 ];

@@ -1,11 +1,19 @@
-import { Number as Count, PercentUnit, RequestsPerSecond, Seconds } from '@grafana/grafana-foundation-sdk/units';
+import {
+  Number as Count,
+  OpsPerSecond,
+  PercentUnit,
+  RequestsPerSecond,
+  Seconds,
+} from '@grafana/grafana-foundation-sdk/units';
 import { createDashboard } from './dashboard';
 import { figure, highIsGood, lines, lowIsGood, timeline } from './panels';
+import { ALL_MEMBERS, ALL_SERVICES, down, DOWN_STATE, MEMBER_SERVICE, MEMBERS, orDown, YES_NO } from './queries';
 import { sharedStatePanels } from './shared-state';
 import { ticketPanels } from './tickets';
 
-const MEMBERS = 'swarm="$swarm", service="consensus-node", node=~"$node"';
-const YES_NO = { 0: { text: 'no', color: 'red' }, 1: { text: 'yes', color: 'green' } };
+const MARGIN = 'swarm:consensus_fault_margin:median{swarm="$swarm"}';
+/** Rates and means cover the last minutes, so they look normal for a while after the swarm has stopped. */
+const NOT_DECIDING = [down(ALL_MEMBERS), { when: `${MARGIN} < 0`, text: 'STOPPED', color: 'red' }];
 
 const now = [
   figure({
@@ -13,43 +21,51 @@ const now = [
     description:
       'Whether the swarm can decide requests, and whether it could after one more failure. If red, see the alert QuorumLost. If orange, see the alert NoFaultMargin.',
     unit: Count,
-    queries: [{ expr: 'clamp_max(swarm:consensus_fault_margin:median{swarm="$swarm"}, 1)', legend: 'swarm' }],
+    queries: [{ expr: `clamp_max(floor(${MARGIN}), 1)`, legend: 'swarm' }],
     colors: highIsGood(0, 1),
-    words: {
-      '-1': { text: 'STOPPED', color: 'red' },
-      0: { text: 'AT RISK', color: 'orange' },
-      1: { text: 'HEALTHY', color: 'green' },
-    },
+    words: { 0: { text: 'AT RISK', color: 'orange' }, 1: { text: 'HEALTHY', color: 'green' } },
+    unless: NOT_DECIDING,
   }),
   figure({
     title: 'Fault margin',
     description:
       'How many more members can fail or turn Byzantine without stopping decisions. Restore missing members before this reaches 0.',
     unit: Count,
-    queries: [{ expr: 'clamp_min(swarm:consensus_fault_margin:median{swarm="$swarm"}, 0)', legend: 'members' }],
+    queries: [{ expr: `floor(${MARGIN})`, legend: 'members' }],
     colors: highIsGood(0.5, 1),
+    unless: NOT_DECIDING,
   }),
   figure({
     title: 'Alerts',
     description:
       'Alerts that are firing for this swarm. Prometheus lists them under /alerts, and the runbook explains what to do.',
     unit: Count,
-    queries: [{ expr: 'count(ALERTS{alertstate="firing", swarm="$swarm"}) or vector(0)', legend: 'firing' }],
+    // An alert about the whole swarm has no service. The count is 0 only while the rules are being evaluated.
+    queries: [
+      {
+        expr: `count(ALERTS{swarm="$swarm", service=~"|${ALL_SERVICES}", alertstate="firing"}) or 0 * group(${MARGIN})`,
+        legend: 'firing',
+      },
+    ],
     colors: lowIsGood(1, 3),
+    unless: [],
   }),
   figure({
     title: 'Decided',
     description: 'Requests decided per second. The value is 0 while clients send no requests.',
     unit: RequestsPerSecond,
     queries: [{ expr: 'swarm:consensus_decided:rate1m{swarm="$swarm"}', legend: 'decided' }],
+    unless: NOT_DECIDING,
   }),
   figure({
     title: 'Success',
     description:
-      'The fraction of ordered requests that were decided in the last five minutes. Below 95 %, see the alert SuccessRateLow. Empty while clients send no requests.',
+      'The fraction of ordered requests that were decided in the last five minutes. Below 95 %, see the alert SuccessRateLow. IDLE while clients send no requests.',
     unit: PercentUnit,
     queries: [{ expr: 'swarm:consensus_success:ratio_rate5m{swarm="$swarm"}', legend: 'decided' }],
     colors: highIsGood(0.95, 0.99),
+    unless: NOT_DECIDING,
+    otherwise: { when: MARGIN, text: 'IDLE', color: 'blue' },
   }),
   figure({
     title: 'Average latency',
@@ -58,6 +74,8 @@ const now = [
     unit: Seconds,
     queries: [{ expr: 'swarm:consensus_latency_seconds:mean5m{swarm="$swarm"}', legend: 'mean' }],
     colors: lowIsGood(0.5, 1),
+    unless: NOT_DECIDING,
+    otherwise: { when: MARGIN, text: 'IDLE', color: 'blue' },
   }),
 ];
 
@@ -67,23 +85,23 @@ const members = [
     description:
       'A member is ready when it votes, reaches a quorum and is up to date. If a member stays red, see the alerts MemberDown and MemberNotReady.',
     unit: Count,
-    queries: [{ expr: `min by (node) (consensus_ready{${MEMBERS}} or up{${MEMBERS}} == 0)`, legend: '{{node}}' }],
+    queries: [{ expr: `consensus_ready{${MEMBERS}} or up{${MEMBERS}} == 0`, legend: '{{node}}', merge: 'min' }],
     words: YES_NO,
   }),
   timeline({
     title: 'Leader',
     description:
-      'With PBFT, one member leads until it fails. With HotStuff, each member leads for two blocks. For unexpected changes, see the alert LeaderFlapping.',
+      'Each member reports its own role. With PBFT, one member leads until it fails. With HotStuff, each member leads for two blocks. For unexpected changes, see the alert LeaderFlapping.',
     unit: Count,
-    queries: [{ expr: `max by (node) (consensus_leads{${MEMBERS}})`, legend: '{{node}}' }],
-    words: { 0: { text: 'follows', color: 'transparent' }, 1: { text: 'leads', color: 'blue' } },
+    queries: [{ expr: orDown('consensus_leads', MEMBERS), legend: '{{node}}' }],
+    words: { 0: { text: 'follows', color: 'gray' }, 1: { text: 'leads', color: 'blue' }, ...DOWN_STATE },
   }),
   lines({
     title: 'Members by state',
     description:
-      'The number of members in each state, taking the highest count that any member reports. Byzantine means that there is proof of misbehaviour.',
+      'The number of members in each state, as most members see it. Byzantine means that there is proof of misbehaviour.',
     unit: Count,
-    queries: [{ expr: `max by (state) (consensus_members{${MEMBERS}})`, legend: '{{state}}' }],
+    queries: [{ expr: `consensus_members{${MEMBERS}}`, legend: '{{state}}', merge: 'median' }],
   }),
   lines({
     title: 'Sequences behind',
@@ -103,8 +121,9 @@ const decisions = [
     unit: RequestsPerSecond,
     queries: [
       {
-        expr: `max by (outcome) (rate(consensus_requests_total{${MEMBERS}}[$__rate_interval]))`,
+        expr: `rate(consensus_requests_total{${MEMBERS}}[$__rate_interval])`,
         legend: '{{outcome}}',
+        merge: 'median',
       },
     ],
   }),
@@ -135,23 +154,24 @@ const decisions = [
   lines({
     title: 'View changes by reason',
     description:
-      'Timeout: the leader did not get a decision in time. Joined: other members requested the next view. Contradictory: the leader signed contradictory messages.',
+      'The highest count among the members. Timeout: the leader did not get a decision in time. Joined: other members requested the next view. Contradictory: the leader signed contradictory messages.',
     unit: Count,
     queries: [
-      { expr: `max by (reason) (increase(consensus_views_left_total{${MEMBERS}}[5m]))`, legend: '{{reason}}' },
-      { expr: `max(increase(byzantine_view_changes{${MEMBERS}}[5m]))`, legend: 'all' },
+      { expr: `increase(consensus_views_left_total{${MEMBERS}}[5m])`, legend: '{{reason}}' },
+      { expr: `increase(byzantine_view_changes{${MEMBERS}}[5m])`, legend: 'all' },
     ],
   }),
   lines({
     title: 'Sequences decided',
     description:
       'Each sequence orders one batch, which may be empty. The rate is the same at all members that are up to date. The fast path requires the votes of all members.',
-    unit: RequestsPerSecond,
+    unit: OpsPerSecond,
     queries: [
       { expr: `rate(byzantine_consensus_rounds{${MEMBERS}}[$__rate_interval])`, legend: '{{node}}' },
       {
-        expr: `avg(rate(consensus_fast_path_sequences_total{${MEMBERS}}[$__rate_interval]))`,
+        expr: `rate(consensus_fast_path_sequences_total{${MEMBERS}}[$__rate_interval])`,
         legend: 'by the fast path',
+        merge: 'median',
       },
     ],
   }),
@@ -169,7 +189,7 @@ const decisions = [
     unit: Seconds,
     queries: [
       { expr: `consensus_oldest_wait_seconds{${MEMBERS}}`, legend: '{{node}}' },
-      { expr: `quantile(0.5, consensus_wait_limit_seconds{${MEMBERS}})`, legend: 'limit' },
+      { expr: `consensus_wait_limit_seconds{${MEMBERS}}`, legend: 'limit', merge: 'median' },
     ],
   }),
 ];
@@ -177,15 +197,14 @@ const decisions = [
 /** The overview dashboard: whether the swarm is healthy, and how many more members may fail. */
 export const swarmDashboard = createDashboard({
   uid: 'concordat-swarm',
-  title: 'Concordat: swarm',
   description: 'Whether the swarm is healthy, how many more members may fail, and how fast it decides.',
   nodes: 'any',
-  services: 'consensus-node',
+  services: MEMBER_SERVICE,
   rows: [
     ['', now],
     ['Members', members],
     ['Decisions', decisions],
-    ['Shared state', sharedStatePanels(MEMBERS)],
-    ['Tickets', ticketPanels(MEMBERS)],
+    ['Shared state', sharedStatePanels],
+    ['Tickets', ticketPanels],
   ],
 });

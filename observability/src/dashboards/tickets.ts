@@ -1,15 +1,16 @@
 import { Number as Count, PercentUnit, Seconds } from '@grafana/grafana-foundation-sdk/units';
 import { type BuiltPanel, lines, lowIsGood } from './panels';
+import { MEMBERS } from './queries';
 
-/** Returns the panels about tickets, budgets and halts. `members` is the label selector for their queries. */
-export const ticketPanels = (members: string): readonly BuiltPanel[] => [
+/** The panels about tickets, budgets and halts. */
+export const ticketPanels: readonly BuiltPanel[] = [
   lines({
     title: 'Open tickets',
     description:
       'Asked: the ticket is waiting for votes. Unsure: the action started, but the executor has not reported its outcome. See the alert TicketsUnsure.',
     unit: Count,
     width: 8,
-    queries: [{ expr: `max by (state) (tickets_open{${members}})`, legend: '{{state}}' }],
+    queries: [{ expr: `tickets_open{${MEMBERS}}`, legend: '{{state}}', merge: 'median' }],
   }),
   lines({
     title: 'Longest wait for a vote',
@@ -17,7 +18,7 @@ export const ticketPanels = (members: string): readonly BuiltPanel[] => [
       'The age of the oldest ticket that is still waiting for approvers. Above 15 minutes, see the alert NobodyVotes.',
     unit: Seconds,
     width: 8,
-    queries: [{ expr: `max(tickets_oldest_asked_seconds{${members}})`, legend: 'oldest' }],
+    queries: [{ expr: `tickets_oldest_asked_seconds{${MEMBERS}}`, legend: 'oldest', merge: 'median' }],
     colors: lowIsGood(900, 3600),
   }),
   lines({
@@ -26,7 +27,7 @@ export const ticketPanels = (members: string): readonly BuiltPanel[] => [
       'Lapsed: the approvers or the executor did not act in time. Refused: the approvers rejected the ticket, or the budget was exhausted.',
     unit: Count,
     width: 8,
-    queries: [{ expr: `max by (state) (increase(tickets_ended_total{${members}}[5m]))`, legend: '{{state}}' }],
+    queries: [{ expr: `increase(tickets_ended_total{${MEMBERS}}[5m])`, legend: '{{state}}', merge: 'median' }],
   }),
   lines({
     title: 'Budgets',
@@ -35,10 +36,12 @@ export const ticketPanels = (members: string): readonly BuiltPanel[] => [
     unit: PercentUnit,
     queries: [
       {
-        expr: `max by (budget) ((ticket_budget_spent{${members}} + ticket_budget_reserved{${members}}) / (ticket_budget_limit{${members}} > 0)) or on () vector(0)`,
+        expr: `(ticket_budget_spent{${MEMBERS}} + ticket_budget_reserved{${MEMBERS}}) / (ticket_budget_limit{${MEMBERS}} > 0)`,
         legend: '{{budget}}',
+        merge: 'median',
       },
     ],
+    empty: 'No member reports a budget',
     colors: lowIsGood(0.8, 1),
   }),
   lines({
@@ -46,6 +49,6 @@ export const ticketPanels = (members: string): readonly BuiltPanel[] => [
     description:
       'Tickets of a halted kind or agent cannot be requested or started. `concordat ticket halts` shows the reasons.',
     unit: Count,
-    queries: [{ expr: `max by (scope) (ticket_halts{${members}})`, legend: '{{scope}}' }],
+    queries: [{ expr: `ticket_halts{${MEMBERS}}`, legend: '{{scope}}', merge: 'median' }],
   }),
 ];
