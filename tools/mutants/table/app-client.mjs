@@ -47,7 +47,7 @@ export const APP_CLIENT = [
   {
     name: 'client-calls-app-when-logged',
     rule: 'Serializing the methods of an application runs none of them.',
-    patches: [patch('client/apps/app-functions', "'then', 'toJSON',", "'then',")],
+    patches: [patch('client/apps/app-functions', "'toJSON',", '')],
     killers: [
       test('client/apps/swarm-app', 'sends no request and shows no key when it is awaited, logged or compared'),
     ],

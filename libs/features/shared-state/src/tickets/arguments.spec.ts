@@ -12,6 +12,24 @@ describe('the arguments of the action that a ticket approves', () => {
     expect(canonicalArguments(given)).toBe('{"__proto__":1,"a":{"é":true},"b":[1.5,0,null]}');
   });
 
+  class Line {
+    cents = 5;
+    note = undefined;
+  }
+  class Payment extends Line {
+    lines = [new Line()];
+  }
+  class Secret {
+    readonly #cents = 5;
+    get cents(): number {
+      return this.#cents;
+    }
+  }
+
+  it('may be instances of classes that have only fields', () => {
+    expect(canonicalArguments(new Payment())).toBe('{"cents":5,"lines":[{"cents":5}]}');
+  });
+
   const circle: unknown[] = [];
   circle.push(circle);
   it.each<[string, unknown]>([
@@ -20,6 +38,10 @@ describe('the arguments of the action that a ticket approves', () => {
     ['a bigint', 1n],
     ['a date', new Date(0)],
     ['a map', new Map()],
+    ['an error', new Error('hidden')],
+    ['an instance with a getter', new Secret()],
+    ['an instance that inherits a getter', new (class extends Secret {})()],
+    ['an inherited field', Object.create({ cents: 5 })],
     ['a function', () => 1],
     ['undefined in a list', [undefined]],
     ['a lone surrogate', '\ud800'],

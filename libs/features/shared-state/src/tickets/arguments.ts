@@ -21,6 +21,16 @@ export const argumentsDigest = (hash: Hash, { kind, resource, arguments: text, s
 /** Returns the hex digest of a result's JSON text. */
 export const resultDigest = (hash: Hash, text: string): string => purposeDigest(hash, 'ticket-result', utf8Bytes(text));
 
+/**
+ * Returns false for a plain object, and for an instance of a class that declares only fields, such as a DTO. The fields
+ * of any other object, such as a Date or a Map, may not be its whole content, so two actions could get one digest.
+ */
+function hasInheritedMembers(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
+  return Reflect.ownKeys(prototype).some((name) => name !== 'constructor') || hasInheritedMembers(prototype);
+}
+
 /** Validates a value while writing it. A validated copy would need kilobytes for each object with a numeric field name. */
 function written(value: unknown, path: string, depth: number): string {
   const refuse = (problem: string): never => {
@@ -38,9 +48,10 @@ function written(value: unknown, path: string, depth: number): string {
     return refuse(`is nested more than ${TICKET_BOUNDS.argumentDepth} levels deep`);
   if (Array.isArray(value))
     return `[${Array.from(value, (item, at) => written(item, `${path}[${at}]`, depth + 1)).join()}]`;
-  // Reject a Date, a Map or a class instance, because its enumerable fields do not represent its content.
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return refuse('must be a plain object');
+  if (hasInheritedMembers(value))
+    return refuse(
+      'must be a plain object, or an instance of a class without methods and getters: pass its fields, or a string',
+    );
   const members = Object.entries(value)
     .filter(([, each]) => each !== undefined)
     .map(([field, each]) => {

@@ -163,7 +163,7 @@ function protect<Arguments extends unknown[], Result>(
 
 /**
  * Wraps a function so that each call waits for approval, and then runs at most once with the approved arguments. The
- * arguments must be plain JSON. After a restart, the same call finds the same ticket.
+ * arguments must be plain JSON, or instances of classes that have only fields. After a restart, the same call finds the same ticket.
  *
  * A call rejects with a `StateError`. The usual codes are `REJECTED`, `STILL_WAITING` after `waitMs`, and `UNSURE` if
  * the function threw an error or its process crashed. To report a known outcome, the function throws an `EffectError`.

@@ -3,7 +3,7 @@ import { checkedRequest } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { inputText } from './app-json';
 import type { OptionsCheck } from './known-options';
-import type { AppCallOptions, AppModule, SwarmApp } from './types';
+import type { AppCallOptions, AppModule, ProbedName, SwarmApp } from './types';
 
 type Op = 'call_app' | 'query_app';
 type Execute = (
@@ -12,8 +12,17 @@ type Execute = (
 ) => Promise<{ readonly output: string }>;
 type Invoke = (name: string, input?: unknown, options?: AppCallOptions) => Promise<unknown>;
 
-/** `await`, `JSON.stringify` and Jest call a method with one of these names, which must not send a request. */
-const PROBED_NAMES: readonly string[] = ['then', 'toJSON', 'asymmetricMatch'];
+/** `await`, `JSON.stringify`, Jest and NestJS call a method with one of these names, which must not send a request. */
+const PROBED_NAMES: readonly string[] = [
+  'then',
+  'toJSON',
+  'asymmetricMatch',
+  'onModuleInit',
+  'onApplicationBootstrap',
+  'onModuleDestroy',
+  'beforeApplicationShutdown',
+  'onApplicationShutdown',
+] satisfies ProbedName[];
 
 function methodsOf(invoke: Invoke): SwarmApp['calls'] {
   const get = (target: object, name: string | symbol): unknown =>

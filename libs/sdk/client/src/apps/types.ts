@@ -78,8 +78,17 @@ type ArgumentsOf<F, Options> = F extends (input: infer Input, context: never) =>
 
 type Exported<Module, Kind extends keyof AppModule> = Kind extends keyof Module ? Module[Kind] : object;
 
-/** The names that the language, loggers and test frameworks look up on any object. */
-type ProbedName = 'then' | 'toJSON' | 'asymmetricMatch' | keyof typeof Object.prototype;
+/** The names that the language, loggers, test frameworks and NestJS look up on any object. */
+export type ProbedName =
+  | 'then'
+  | 'toJSON'
+  | 'asymmetricMatch'
+  | 'onModuleInit'
+  | 'onApplicationBootstrap'
+  | 'onModuleDestroy'
+  | 'beforeApplicationShutdown'
+  | 'onApplicationShutdown'
+  | keyof typeof Object.prototype;
 
 type Methods<Functions, Options = CallOptions> = {
   readonly [Name in keyof Functions as Exclude<Name, ProbedName>]: (
