@@ -1,3 +1,4 @@
+import { readFileSync, statSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { BROKER_PAYLOAD_BYTES, type Genesis, wireLimits } from '@concordat/protocol';
 import { type Identity } from './identities';
@@ -18,16 +19,18 @@ export interface BrokerConfigOptions {
   readonly store: string;
   /** JetStream domain of the servers. */
   readonly jetstreamDomain?: string | undefined;
+  /** The path of the configuration that this one replaces, if there is such a file. */
+  readonly replaces?: string | undefined;
 }
 
 const MEBIBYTE = 1024 * 1024;
 /** The maximum number of connections per server. */
 const CONNECTIONS_MAX = 4_096;
 /**
- * The maximum number of subscriptions per connection. For each NATS endpoint, a member subscribes to a shared subject
- * and to a subject with its own name. It also needs a few other subscriptions.
+ * The maximum number of subscriptions per connection. A member needs about 145. The ClientProxy of NestJS needs one for
+ * each call in flight, and never receives the response to a call above the limit.
  */
-const SUBSCRIPTIONS_MAX = 512;
+const SUBSCRIPTIONS_MAX = 8_192;
 /** The maximum number of bytes buffered for a slow consumer before the broker disconnects it. */
 const PENDING_BYTES_MAX = 64 * MEBIBYTE;
 /**
@@ -39,11 +42,18 @@ const STORE_BYTES_MAX = 8 * 1024 * MEBIBYTE;
 const list = (subjects: readonly string[], indent: string): string =>
   `[\n${subjects.map((subject) => `${indent}  ${JSON.stringify(subject)}`).join('\n')}\n${indent}]`;
 
+/** Returns the limit in an existing configuration, because a server refuses to reload a file that changes it. */
+function subscriptionsMaxIn(file: string | undefined): number | undefined {
+  if (file === undefined || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+  const limit = /^max_subscriptions: (\d+)$/m.exec(readFileSync(file, 'utf8'))?.[1];
+  return limit === undefined ? undefined : Number(limit);
+}
+
 /** Returns a server's limits on messages and connections. */
-export const limitsText = (table: Genesis['table']): string =>
+export const limitsText = (table: Genesis['table'], subscriptionsMax = SUBSCRIPTIONS_MAX): string =>
   `max_payload: ${Math.max(BROKER_PAYLOAD_BYTES, wireLimits(table).messageBytesMax)}
 max_connections: ${CONNECTIONS_MAX}
-max_subscriptions: ${SUBSCRIPTIONS_MAX}
+max_subscriptions: ${subscriptionsMax}
 max_pending: ${PENDING_BYTES_MAX}
 write_deadline: "5s"`;
 
@@ -137,7 +147,7 @@ server_name: ${JSON.stringify(server)}
 listen: "0.0.0.0:4222"
 http: "0.0.0.0:8222"
 
-${limitsText(table)}
+${limitsText(table, subscriptionsMaxIn(options.replaces))}
 
 tls {
   cert_file: "tls.pem"

@@ -92,11 +92,13 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       );
   }
   const system = nkeyIn(files, join(out, 'operator', 'nats-system.nk'));
-  for (const server of servers)
+  for (const server of servers) {
+    const file = join(out, server, 'nats-server.conf');
     files.keep(
-      join(out, server, 'nats-server.conf'),
-      brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain }),
+      file,
+      brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain, replaces: file }),
     );
+  }
   const tokens = options.tokens ?? hasApiTokens(out);
   if (tokens) writeApiTokens(files, out, identities);
   names.save(files, out);

@@ -31,6 +31,20 @@ describe('concordat setup nats-config', () => {
     },
   );
 
+  it.each([
+    ['provision', () => ['provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']],
+    ['nats-config', () => ['nats-config', ...options, '--out', at('all', 'a', 'nats-server.conf')]],
+  ])('keeps the limit of subscriptions, which a server cannot reload, when %s replaces a file', async (_, args) => {
+    const file = at('all', 'a', 'nats-server.conf');
+    const generated = readFileSync(file, 'utf8');
+    const released = generated.replace('max_subscriptions: 8192', 'max_subscriptions: 512');
+    expect(released).not.toBe(generated);
+    writeFileSync(file, `${released}# replaced\n`);
+    expect((await run(args())).exitCode).toBe(EXIT.done);
+    expect(readFileSync(file, 'utf8')).toBe(released);
+    writeFileSync(file, generated);
+  });
+
   it("updates the generated users' permissions, and keeps an administrator's own user", async () => {
     const { out } = await run(['nats-config', ...options, '--jetstream-domain', 'hub']);
     const own = '      # billing: client\n      { user: billing, permissions: { publish: "billing.>" } }\n';

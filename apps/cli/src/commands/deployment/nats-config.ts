@@ -95,7 +95,16 @@ function generate(options: NatsConfigOptions): Generated {
     throw usageError(
       `the genesis lists the member ${missing.nodeId}, but its nkey is missing: add --member ${missing.nodeId}=NKEY.`,
     );
-  const text = brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain });
+  const text = brokerConfig({
+    genesis,
+    identities,
+    system,
+    server,
+    servers,
+    store,
+    jetstreamDomain,
+    replaces: options.out,
+  });
   return { text, server, users: identities.map(({ name }) => name) };
 }
 
