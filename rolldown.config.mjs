@@ -229,11 +229,12 @@ const NODE_CLIENT = forNode(
 NODE_CLIENT.output.strict = true;
 NODE_CLIENT.output.plugins.push(BUILTIN_FALLBACK);
 
-/** The client's subpaths for agent frameworks, each with the packages of its framework. */
+/** The client's subpaths for frameworks, each with its entry file in the client's sources and its framework's packages. */
 export const ADAPTERS = {
-  langchain: ['@langchain/core', '@langchain/langgraph'],
-  'ai-sdk': ['ai'],
-  'openai-agents': ['@openai/agents-core'],
+  langchain: { entry: 'frameworks/langchain.ts', peers: ['@langchain/core', '@langchain/langgraph'] },
+  'ai-sdk': { entry: 'frameworks/ai-sdk.ts', peers: ['ai'] },
+  'openai-agents': { entry: 'frameworks/openai-agents.ts', peers: ['@openai/agents-core'] },
+  nestjs: { entry: 'nestjs/index.ts', peers: ['@nestjs/common'] },
 };
 
 /**
@@ -244,8 +245,8 @@ function forAdapter(name, format, extension) {
   const client = { id: `./index.${extension}`, external: true };
   return defineConfig({
     ...NODE_CLIENT,
-    input: { [name]: `libs/sdk/client/src/frameworks/${name}.ts` },
-    external: [...external, ...ADAPTERS[name].map((peer) => new RegExp(`^${peer}(/|$)`))],
+    input: { [name]: `libs/sdk/client/src/${ADAPTERS[name].entry}` },
+    external: [...external, ...ADAPTERS[name].peers.map((peer) => new RegExp(`^${peer}(/|$)`))],
     plugins: [{ name: 'shared-client', resolveId: (source) => (source === '../index' ? client : null) }],
     output: { ...NODE_CLIENT.output, format, entryFileNames: `[name].${extension}`, dynamicImportInCjs: false },
   });

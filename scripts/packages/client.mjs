@@ -10,11 +10,11 @@ import { LICENSES, SBOM } from './third-party.mjs';
 const BROWSER = { types: './browser.d.mts', default: './browser.mjs' };
 /** The entry file of each subpath, in the client's sources. */
 const ENTRIES = {
-  ...Object.fromEntries(Object.keys(ADAPTERS).map((name) => [name, `frameworks/${name}.ts`])),
+  ...Object.fromEntries(Object.entries(ADAPTERS).map(([name, { entry }]) => [name, entry])),
   testing: 'test-kit/index.ts',
 };
 const SUBPATHS = Object.keys(ENTRIES);
-const PEERS = Object.values(ADAPTERS).flat();
+const PEERS = Object.values(ADAPTERS).flatMap(({ peers }) => peers);
 
 const nodeExports = (name) => ({
   import: { types: `./${name}.d.mts`, default: `./${name}.mjs` },
@@ -33,7 +33,7 @@ const CLIENT_MANIFEST = {
   main: './index.cjs',
   types: './index.d.cts',
   // TypeScript ignores `exports` with the module resolution `node10`.
-  typesVersions: { '*': { verify: ['./verify.d.cts'] } },
+  typesVersions: { '*': { verify: ['./verify.d.cts'], nestjs: ['./nestjs.d.cts'] } },
   exports: {
     '.': { browser: BROWSER, ...nodeExports('index') },
     ...Object.fromEntries(SUBPATHS.map((name) => [`./${name}`, nodeExports(name)])),

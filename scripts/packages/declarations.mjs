@@ -10,6 +10,9 @@ import { readJson, readText } from './manifest.mjs';
 const absolute = (path) => join(ROOT, path).replaceAll('\\', '/');
 const CALLS = { api: absolute('libs/platform/api/src/index.ts'), probe: absolute('libs/platform/api/src/probe.ts') };
 const isOurs = (file) => file.startsWith(absolute('libs/'));
+/** The only package whose types a subpath may import. */
+const PEER = '@nestjs/common';
+const isOfPeer = (file) => file.includes(`/node_modules/${PEER}/`);
 
 /**
  * An opaque replacement for the point type of @noble/curves. Callers only pass points through, so they do not need that
@@ -49,8 +52,8 @@ function statementOf(declaration) {
 }
 
 /**
- * Copies all declarations that an entry's exports need into one scope. Throws if they depend on another package. The
- * exports of `main` are imported instead, because a copy of a class with private fields would be another type.
+ * Copies all declarations that an entry's exports need into one scope. Throws if they depend on another package, except
+ * `PEER` in a subpath. The exports of `main` are imported instead, because a copy of a class with private fields would be another type.
  */
 function flatten(program, entry, main) {
   const checker = program.getTypeChecker();
@@ -74,6 +77,8 @@ function flatten(program, entry, main) {
     const [declaration] = symbol?.declarations ?? [];
     if (declaration && isOurs(declaration.getSourceFile().fileName))
       return statementOf(declaration) ? nameOf(symbol) : identifier.text;
+    if (main && declaration && isOfPeer(declaration.getSourceFile().fileName))
+      return `import('${PEER}').${symbol.name}`;
     if (symbol === found && !ts.isImportTypeNode(identifier.parent)) return identifier.text;
     throw new Error(
       `the client's types need ${identifier.text} from another package, in ${identifier.getSourceFile().fileName}`,

@@ -52,7 +52,7 @@ const EXPECTED = {
     'browser.d.mts',
     'browser.mjs',
     'quickjs.wasm',
-    ...['index', 'ai-sdk', 'langchain', 'openai-agents', 'testing', 'verify'].flatMap((name) =>
+    ...['index', 'ai-sdk', 'langchain', 'nestjs', 'openai-agents', 'testing', 'verify'].flatMap((name) =>
       ['cjs', 'd.cts', 'd.mts', 'mjs'].map((extension) => `${name}.${extension}`),
     ),
   ]),

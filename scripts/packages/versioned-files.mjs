@@ -18,6 +18,7 @@ const PLACES = {
   'libs/sdk/client/README.md': PACKAGE_README,
   'README.md': { version: IN_FILE_NAMES },
   'docs/agents.md': { version: IN_FILE_NAMES },
+  'docs/nestjs.md': { version: IN_FILE_NAMES },
   'docs/installing.md': { version: IN_FILE_NAMES },
 };
 
