@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { PROTOCOL_VERSION } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import type { Browser } from 'playwright-core';
@@ -130,6 +131,12 @@ function dailyUse(deployment: Deployment): void {
       expect(await json(`lab req bft.${deployment.swarm}.api.state.app-call.${member} '${call}'`)).toMatchObject({
         output: 5,
       });
+  });
+
+  it('calls the swarm with the stock ClientProxy of NestJS', async () => {
+    const args = `${deployment.swarm} ${await deployment.brokerAccess()}`;
+    const printed = await terminal.run(`node '${join(__dirname, 'programs/client-proxy.mjs')}' ${args}`);
+    expect(JSON.parse(printed)).toEqual({ status: 'decided', emitted: 'emitted', conflict: 'CONFLICT' });
   });
 
   it('rolls a bad deployment back, and restores the data that it has damaged', async () => {

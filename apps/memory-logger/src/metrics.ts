@@ -1,5 +1,11 @@
 import { ENTRY_CLASSES, type LogEvent, ticketNoteIn } from '@concordat/audit-log';
-import { createDiskMetrics, createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
+import {
+  createDiskMetrics,
+  createEmitCounter,
+  createGuardMetrics,
+  createMeters,
+  type MeterOptions,
+} from '@concordat/telemetry';
 import { type Registry } from 'prom-client';
 
 /** The metrics of the memory logger. */
@@ -19,6 +25,7 @@ export function createLoggerMetrics(registry?: Registry, options: MeterOptions =
   return {
     ...meters,
     standing: createGuardMetrics(meters),
+    emits: createEmitCounter(meters),
     disk: createDiskMetrics(meters),
     entries: closed('audit_log_entries_total', 'Entries logged since the process started, by kind.', 'kind', [
       'decision',

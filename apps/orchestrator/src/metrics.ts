@@ -1,6 +1,6 @@
 import { type SwarmSecurityStatus } from '@concordat/client';
 import { COUNTERMEASURES, type Countermeasure, THREAT_KINDS, THREAT_LEVELS } from '@concordat/guards';
-import { createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
+import { createEmitCounter, createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
 import { type Registry } from 'prom-client';
 
 const RESPONSE_BUCKETS_S = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
@@ -40,6 +40,7 @@ export function createOrchestratorMetrics(registry?: Registry, options: MeterOpt
   return {
     ...meters,
     standing: createGuardMetrics(meters),
+    emits: createEmitCounter(meters),
     threats: closed('orchestrator_threats_total', 'Threats reported, by kind.', 'kind', THREAT_KINDS),
     refusedNotes: counter(
       'orchestrator_refused_notes_total',

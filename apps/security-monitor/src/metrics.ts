@@ -1,6 +1,6 @@
 import { THREAT_KINDS, THREAT_LEVELS } from '@concordat/guards';
 import { REJECTION_CODES } from '@concordat/protocol';
-import { createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
+import { createEmitCounter, createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
 import { Gauge, type Registry } from 'prom-client';
 
 /** The metrics of the security monitor. */
@@ -13,6 +13,7 @@ export function createMonitorMetrics(registry?: Registry, options: MeterOptions 
   return {
     ...meters,
     standing: createGuardMetrics(meters),
+    emits: createEmitCounter(meters),
     messages: counter('security_monitor_messages_total', 'Valid messages received from members.'),
     unchecked: counter(
       'security_monitor_unchecked_total',

@@ -11,6 +11,7 @@ import { type Verdict } from './checks/verdict';
 import {
   createBusMetrics,
   createCertificateMetrics,
+  createEmitCounter,
   createMeters,
   DETECTION_KINDS,
   type MeterOptions,
@@ -59,6 +60,7 @@ export function createValidatorMetrics(registry?: Registry, options: MeterOption
   return {
     ...meters,
     bus: createBusMetrics(meters),
+    emits: createEmitCounter(meters),
     certificates: createCertificateMetrics(meters),
     /** Records an answered validation request. */
     onValidation(

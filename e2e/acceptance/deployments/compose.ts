@@ -38,6 +38,11 @@ export class Compose extends Deployment {
     return 'load';
   }
 
+  async brokerAccess(): Promise<string> {
+    await this.terminal.run('docker compose cp provision:/identities/client/. nest');
+    return 'tls://127.0.0.1:4222 nest/nats.nk nest/ca.pem';
+  }
+
   async admitAgent(): Promise<void> {
     await this.terminal.run(guide('Require tokens'), asUser(guide('Admit an agent')));
   }

@@ -28,6 +28,9 @@ export abstract class Deployment {
   /** Returns a context with which a program on this machine reaches the swarm throughout an upgrade. */
   abstract loadContext(): Promise<string>;
 
+  /** Returns the broker's URL, followed by the files of a client's nkey and authority if the broker requires them. */
+  abstract brokerAccess(): Promise<string>;
+
   /** Admits the agent, and starts its container. */
   abstract admitAgent(): Promise<void>;
 

@@ -52,6 +52,10 @@ export class Helm extends Deployment {
     return 'load';
   }
 
+  brokerAccess(): Promise<string> {
+    return Promise.resolve('tls://127.0.0.1:4222 identities/client/nats.nk identities/client/ca.pem');
+  }
+
   async admitAgent(): Promise<void> {
     this.terminal.write('payer.yaml', guide('Admit an agent', 'yaml'));
     await this.follow(guide('Admit an agent'));

@@ -61,6 +61,11 @@ export class Parties extends Deployment {
     return this.alpha.file('load');
   }
 
+  brokerAccess(): Promise<string> {
+    const { nats } = JSON.parse(this.alpha.read('context.json')) as { nats: string };
+    return Promise.resolve(`${nats} alpha/admin/nats.nk alpha/ca.pem`);
+  }
+
   async admitAgent(): Promise<void> {
     await this.alpha.run(guideAt('docs/operating/clients.md')('Admit an agent'));
     await startAgentOnHost(this.terminal, 'alpha/payer');

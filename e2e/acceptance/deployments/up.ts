@@ -28,6 +28,10 @@ export class Up extends Deployment {
     return Promise.resolve('.concordat/local');
   }
 
+  brokerAccess(): Promise<string> {
+    return Promise.resolve('nats://127.0.0.1:4222');
+  }
+
   async admitAgent(): Promise<void> {
     await this.terminal.run(guideAt('docs/operating/clients.md')('Admit an agent'));
     await startAgentOnHost(this.terminal, 'payer');

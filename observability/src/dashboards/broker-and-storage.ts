@@ -111,6 +111,19 @@ const broker = [
     ],
   }),
   lines({
+    title: 'Emitted calls',
+    description:
+      'Calls that NestJS services sent with emit. Their senders never learn of a failure, so check the log of the process for failed and dropped calls.',
+    unit: MessagesPerSecond,
+    queries: [
+      {
+        expr: `rate(api_emitted_calls_total{${NODES}}[$__rate_interval])`,
+        legend: '{{outcome}}',
+        merge: 'sum',
+      },
+    ],
+  }),
+  lines({
     title: 'Bytes sent by members',
     description:
       'Bytes that members send to the broker. The broker delivers each broadcast to all other members and to the guards.',

@@ -27,6 +27,7 @@ import { KEY_ACCESS } from './key-access.mjs';
 import { REPLACED_KEYS } from './replaced-keys.mjs';
 import { KEEP_ALIVES } from './keep-alives.mjs';
 import { READ_PERMISSIONS } from './read-permissions.mjs';
+import { NEST_CALLERS } from './nest-callers.mjs';
 import { MEMBER_CALLS } from './member-calls.mjs';
 import { APPLICATION_LOAD } from './application-load.mjs';
 import { OVERLOAD } from './overload.mjs';
@@ -179,6 +180,7 @@ export const MUTANTS = [
   ...READ_PERMISSIONS,
   ...OVERLOAD,
   ...MEMBER_CALLS,
+  ...NEST_CALLERS,
   ...APPLICATION_LOAD,
   ...STATE_FRAMES,
   ...STATE_WAITING,

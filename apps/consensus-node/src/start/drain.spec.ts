@@ -8,11 +8,13 @@ import { drain } from './drain';
 describe('graceful shutdown of a member', () => {
   let member: FakeMember & { beginDrain: () => void; handOn: () => boolean };
   let leads: boolean;
+  let emits: number;
   let app: NestFastifyApplication;
   const steps: string[] = [];
   beforeEach(async () => {
     steps.length = 0;
     leads = false;
+    emits = 0;
     member = Object.assign(new FakeMember(), {
       beginDrain: () => {
         steps.push('takes nothing more');
@@ -35,7 +37,12 @@ describe('graceful shutdown of a member', () => {
     drain(
       {
         member,
-        strategy: { setReady: (ready) => Promise.resolve().then(say(`ready for all: ${String(ready)}`)) },
+        strategy: {
+          setReady: (ready) => Promise.resolve().then(say(`ready for all: ${String(ready)}`)),
+          get pendingEmits() {
+            return emits;
+          },
+        },
         requests: { beginEnd: say('connections end'), end: () => Promise.resolve().then(say('no answer is owed')) },
         endWatching: say('watchers are told'),
         logger: { info: (fields) => void steps.push(`undecided: ${String(Reflect.get(fields, 'undecided'))}`) },
@@ -51,11 +58,30 @@ describe('graceful shutdown of a member', () => {
     const left = leave(10_000);
     expect((await propose()).json()).toMatchObject({ error: { code: 'LEAVING' } });
     expect((await app.inject({ url: '/readyz' })).statusCode).toBe(503);
-    expect(steps).toEqual(['takes nothing more', 'connections end', 'ready for all: false']);
+    expect(steps).toEqual(['connections end', 'ready for all: false', 'takes nothing more']);
     member.decide();
     expect((await waits).json()).toMatchObject({ status: 'decided' });
     await left;
     expect(steps.slice(3)).toEqual(['watchers are told', 'no answer is owed', 'undecided: 0']);
+  });
+
+  it('accepts writes until the emitted calls are executed', async () => {
+    emits = 1;
+    const left = leave(60_000);
+    expect((await propose()).json()).toMatchObject({ status: 'decided' });
+    emits = 0;
+    await left;
+    expect((await propose()).json()).toMatchObject({ error: { code: 'LEAVING' } });
+  });
+
+  it.each([
+    ['beyond half of the drain timeout', 20, [0, 2, 3]],
+    ['when no quorum is reachable', 600_000, []],
+  ])('does not wait for emitted calls %s', async (_, withinMs, heard) => {
+    emits = 1;
+    member.reachable = heard;
+    await leave(withinMs);
+    expect(steps.at(-1)).toBe('undecided: 0');
   });
 
   it.each([
@@ -81,7 +107,7 @@ describe('graceful shutdown of a member', () => {
     while (!hasHandedOn()) await new Promise(setImmediate);
     member.decide();
     await Promise.all([waits, left]);
-    expect(steps.slice(2, 5)).toEqual(['ready for all: false', 'gives itself up', 'watchers are told']);
+    expect(steps.slice(2, 5)).toEqual(['takes nothing more', 'gives itself up', 'watchers are told']);
   });
 
   it('returns a LEAVING error to a client that is waiting for the next decision', async () => {

@@ -5,7 +5,7 @@ import { type ConsensusMember } from '../member/consensus-member';
 /** The parts of a node that are drained before it stops. */
 export interface Leaving {
   readonly member: Pick<ConsensusMember, 'beginDrain' | 'handOn' | 'proposals' | 'swarm'>;
-  readonly strategy: Pick<NatsServiceStrategy, 'setReady'>;
+  readonly strategy: Pick<NatsServiceStrategy, 'setReady' | 'pendingEmits'>;
   readonly requests: Pick<OpenRequests, 'beginEnd' | 'end'>;
   /** Closes the WebSockets, so that watchers connect to another member. */
   readonly endWatching: () => void;
@@ -13,7 +13,7 @@ export interface Leaving {
 }
 
 /**
- * Drains a member before it stops. `/readyz` fails immediately, shared NATS requests go to other members, a leader
+ * Drains a member before it stops. Shared NATS requests go to other members, emitted calls are executed, a leader
  * hands over its leadership, and submitted requests are answered. Draining takes at most `withinMs`, even if requests
  * are still undecided.
  */
@@ -21,9 +21,12 @@ export async function drain(leaving: Leaving, withinMs: number): Promise<void> {
   const { member, strategy, requests, endWatching, logger } = leaving;
   const deadlineMs = performance.now() + withinMs;
   const leftMs = (): number => Math.max(0, deadlineMs - performance.now());
-  member.beginDrain();
   requests.beginEnd();
   await strategy.setReady(false);
+  // A draining member refuses writes, and nobody would retry an emitted one.
+  const hasEmits = (): boolean => strategy.pendingEmits > 0 && member.swarm().reachesQuorum;
+  if (hasEmits()) await settledWithin(() => !hasEmits(), leftMs() / 2);
+  member.beginDrain();
   // Without a quorum nothing can be decided, so waiting is pointless.
   const owesNothing = (): boolean => member.proposals.submitted === 0 || !member.swarm().reachesQuorum;
   // Repeat the handover check, because the member may become the leader while it waits.

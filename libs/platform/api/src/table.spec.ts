@@ -23,6 +23,13 @@ describe('the table of API operations', () => {
     expect(names.sort()).toEqual(Object.keys(OPERATIONS).sort());
   });
 
+  it('has no request with a field `pattern`, which would be mistaken for the envelope of NestJS', () => {
+    const requests = ALL_OPERATIONS.flatMap(({ request, document }) => [request, document]);
+    const names = requests.flatMap((schema) => Object.keys(schema instanceof z.ZodObject ? schema.shape : {}));
+    expect(names).toContain('key');
+    expect(names).not.toContain('pattern');
+  });
+
   it.each(ALL_OPERATIONS)(
     'gives the operation $name a valid name, an endpoint, and a schema that accepts its example request',
     (operation) => {

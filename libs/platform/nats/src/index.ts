@@ -16,6 +16,7 @@ export { DurableStream, LOST, type KeptMessage } from './bus/durable-stream';
 export { NatsBus } from './bus/nats-bus';
 export { NATS_SERVICE, NatsServiceStrategy, READY_QUEUE, type EndpointExtras } from './service/nats-service-strategy';
 export { type Authentication, type ReceivedRequest } from './service/service-endpoint';
+export { type EmitOutcome, type OnEmitted } from './service/emit-queue';
 export { ServiceContext } from './service/service-context';
 export { connectNatsService, ServiceErrorFilter } from './service/service-error-filter';
 export { findNatsServer } from './server/find-nats-server';

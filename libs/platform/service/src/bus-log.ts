@@ -1,29 +1,15 @@
 import { type BusStatus } from '@concordat/nats';
 import { type ServiceLogger } from './app/logger.module';
-
-const FAULT_EVERY_MS = 10_000;
+import { throttledWarning } from './throttled-warning';
 
 /**
- * Returns a listener that logs connection events. Broker errors are logged at most once per ten seconds, because any
- * caller can trigger them by forging a reply subject. The log field `unwritten` counts the suppressed errors.
+ * Returns a function that logs the bus's status changes. The broker's errors are throttled, because any caller can
+ * trigger them by forging a reply subject.
  */
 export function busLog(
   logger: Pick<ServiceLogger, 'info' | 'warn'>,
-  monotonicMs: () => number = () => performance.now(),
+  monotonicMs?: () => number,
 ): (status: BusStatus) => void {
-  let lastMs = -Infinity;
-  let unwritten = 0;
-  return (status) => {
-    if (status.kind !== 'fault') {
-      logger.info(status, 'bus');
-      return;
-    }
-    if (monotonicMs() - lastMs < FAULT_EVERY_MS) {
-      unwritten += 1;
-      return;
-    }
-    logger.warn(unwritten === 0 ? status : { ...status, unwritten }, 'bus');
-    lastMs = monotonicMs();
-    unwritten = 0;
-  };
+  const warn = throttledWarning(logger, 'bus', monotonicMs);
+  return (status) => (status.kind === 'fault' ? warn(status) : logger.info(status, 'bus'));
 }

@@ -7,6 +7,7 @@ export {
 } from './certificate-expiry';
 export { createCertificateMetrics } from './certificate-metrics';
 export { createDiskMetrics, type DiskSpace, readDiskSpace } from './disk-metrics';
+export { createEmitCounter } from './emit-metrics';
 export { createGuardMetrics } from './guard-metrics';
 export { createLogger, LOG_LEVELS } from './logger';
 export { createMeters, type MeterOptions } from './meters';

@@ -13,6 +13,7 @@ import {
 import { type Registry } from 'prom-client';
 import { createAppMetrics } from './app-metrics';
 import { createBusMetrics } from './bus-metrics';
+import { createEmitCounter } from './emit-metrics';
 import { createCertificateMetrics } from './certificate-metrics';
 import { createDiskMetrics } from './disk-metrics';
 import { ClosedHistogram } from './histograms';
@@ -296,6 +297,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
     tickets,
     apps,
     bus: createBusMetrics(meters),
+    emits: createEmitCounter(meters),
     certificates: createCertificateMetrics(meters),
     disk: createDiskMetrics(meters),
     sampleBeforeScrape: meters.sampleBeforeScrape,

@@ -58,7 +58,7 @@ class Api {
     return { bytes: Buffer.from(bytes).toString('hex'), isBytes: bytes instanceof Uint8Array };
   }
 
-  @MessagePattern('cluster.status')
+  @MessagePattern('cluster.status', { isWrite: true })
   async status(): Promise<unknown> {
     await new Promise<void>((resolve) => held.push(resolve));
     return { ok: true };
@@ -231,6 +231,34 @@ describe('error handling in a NATS service', () => {
     await bus.flush();
     expect(held).toHaveLength(0);
   });
+
+  it("refuses a call of Nest's ClientProxy above the limit in the form that fails its observable", async () => {
+    await swarm.member(Api, { inFlightMax: 1 });
+    const first = swarm.ask('bft.s1.api.cluster.status', '{"pattern":"p","data":{},"id":"1"}');
+    await until('the first request', () => held.length === 1);
+    const { body } = await swarm.ask('bft.s1.api.cluster.status', '{"pattern":"p","data":{},"id":"2"}');
+    expect(body).toMatchObject({ id: '2', err: { code: 'OVERLOADED', status: 503 }, isDisposed: true });
+    release();
+    expect((await first).body).toEqual({ id: '1', response: { ok: true }, isDisposed: true });
+  });
+
+  it('drops emitted calls above the limit that all endpoints share, and executes later ones', async () => {
+    const outcomes: string[] = [];
+    const { strategy } = await swarm.member(Api, { onEmitted: (outcome, verb) => outcomes.push(`${verb} ${outcome}`) });
+    const emit = (verb: string): void =>
+      swarm.client.publish(`bft.s1.api.${verb}`, JSON.stringify({ pattern: verb, data: 'x'.repeat(2 ** 19 - 2) }));
+    for (let count = 0; count < 64; count++) emit('cluster.status');
+    emit('propose');
+    await until('a dropped call', () => outcomes.length > 0);
+    expect(outcomes).toEqual(['propose dropped']);
+    release();
+    await until('an empty queue', () => strategy.pendingEmits === 0);
+    emit('cluster.status');
+    await until('the later call', () => held.length === 1);
+    release();
+    await until('its outcome', () => strategy.pendingEmits === 0);
+    expect(outcomes.slice(1)).toEqual(Array<string>(65).fill('cluster.status executed'));
+  });
 });
 
 describe('the NATS services API', () => {
@@ -347,7 +375,15 @@ describe('a NATS service during broker failures', () => {
     const subscriptions = { add: () => ({ drain: () => never }) };
     const bus = { status: () => 'disconnected', connection, subscriptions } as unknown as NatsBus;
     const logger = { error: () => undefined };
-    const strategy = new NatsServiceStrategy({ bus, swarm: 's1', node: 'n1', version: '1.2.3', ready: true, logger });
+    const strategy = new NatsServiceStrategy({
+      bus,
+      swarm: 's1',
+      node: 'n1',
+      version: '1.2.3',
+      ready: true,
+      logger,
+      onEmitted: jest.fn(),
+    });
     await new Promise((done) => strategy.listen(done));
     await strategy.setReady(false);
     await strategy.close();
@@ -387,7 +423,14 @@ describe('a NATS service attached to an HTTP application', () => {
   it("returns a handler's error code and details to the caller, and shares the application's NestJS modules without initialising them again", async () => {
     const bus = await connectBus({ url: swarm.broker.url, name: 'hybrid' });
     const logger = { error: () => undefined };
-    const strategy = new NatsServiceStrategy({ bus, swarm: 's1', node: 'n1', version: '0.0.1', logger });
+    const strategy = new NatsServiceStrategy({
+      bus,
+      swarm: 's1',
+      node: 'n1',
+      version: '0.0.1',
+      logger,
+      onEmitted: jest.fn(),
+    });
     const initialised: string[] = [];
     @Module({ controllers: [Api] })
     class Root {

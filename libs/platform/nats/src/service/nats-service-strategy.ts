@@ -1,6 +1,7 @@
 import { type InvariantError, subjectsOf } from '@concordat/protocol';
 import { type CustomTransportStrategy, type MessageHandler, Server } from '@nestjs/microservices';
 import { settledWithin, toError } from '../deadline';
+import { EmitQueue, type OnEmitted } from './emit-queue';
 import { throwOutside } from './handler-runner';
 import { type NatsBus } from '../bus/nats-bus';
 import { type Authenticate, ServiceEndpoint, type ServiceLogger } from './service-endpoint';
@@ -22,6 +23,8 @@ const CLOSE_TIMEOUT_MS = 5_000;
 export interface EndpointExtras {
   /** If true, the handler receives a Uint8Array instead of parsed JSON. */
   readonly raw?: boolean;
+  /** If true, the endpoint also executes the calls that a NestJS `ClientProxy` sends with `emit`. */
+  readonly isWrite?: boolean;
   /** If true, the service is ready even if the broker rejects this endpoint's subjects. */
   readonly optional?: boolean;
   /** The maximum number of concurrent requests to this endpoint. */
@@ -60,6 +63,7 @@ export interface NatsServiceOptions {
    */
   readonly closeTimeoutMs?: number;
   readonly logger: ServiceLogger;
+  readonly onEmitted: OnEmitted;
   /**
    * Called when a handler throws an InvariantError; the process must then stop. Without this callback, the error ends
    * the process.
@@ -79,6 +83,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
   override readonly transportId = NATS_SERVICE;
   /** Identifies the requests of other members. By default, all requests are anonymous. */
   authenticate: Authenticate = () => ({});
+  private readonly emits: EmitQueue;
   private endpoints: readonly ServiceEndpoint[] = [];
   private member: ServiceLifecycle | undefined;
   private shared: ServiceLifecycle | undefined;
@@ -89,6 +94,12 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
   constructor(private readonly options: NatsServiceOptions) {
     super();
     this.ready = options.ready ?? false;
+    this.emits = new EmitQueue(options.onEmitted);
+  }
+
+  /** The number of emitted calls that wait or run. */
+  get pendingEmits(): number {
+    return this.emits.size;
   }
 
   /**
@@ -121,7 +132,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
     await this.setReady(false);
     await this.stop(this.member);
     await settledWithin(
-      Promise.all(this.endpoints.map((endpoint) => endpoint.idle())),
+      Promise.all([this.emits, ...this.endpoints].map((each) => each.idle())),
       this.options.closeTimeoutMs ?? CLOSE_TIMEOUT_MS,
     );
   }
@@ -190,6 +201,8 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
       verb: pattern,
       handler,
       raw: extras.raw ?? false,
+      isWrite: extras.isWrite ?? false,
+      emits: this.emits,
       optional: extras.optional ?? false,
       inFlightMax: extras.inFlightMax ?? this.options.inFlightMax ?? 256,
       payloadBytesMax: extras.payloadBytesMax ?? this.options.payloadBytesMax ?? bus.maxPayloadBytes,

@@ -31,7 +31,7 @@ export class ServiceContext extends BaseRpcContext<
     return this.args[4];
   }
 
-  /** The raw bytes of the request. */
+  /** The raw bytes of the request, without Nest's envelope. */
   get payload(): Uint8Array {
     return this.args[2];
   }

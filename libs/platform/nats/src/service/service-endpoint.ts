@@ -1,11 +1,14 @@
-import { ApiError, type ErrorBody, errorReply } from '@concordat/api/api-error';
-import { InvariantError, unlessThrown, writeJson } from '@concordat/protocol';
+import { ApiError, errorReply } from '@concordat/api/api-error';
+import { InvariantError, sumOf, unlessThrown } from '@concordat/protocol';
 import { type MessageHandler } from '@nestjs/microservices';
-import { type ServiceMsg } from 'nats';
+import { type MsgHdrs, type ServiceMsg } from 'nats';
 import { firstValueFrom, isObservable } from 'rxjs';
 import { headersOf } from '../bus/nats-bus';
 import { toError } from '../deadline';
+import { type EmitQueue } from './emit-queue';
+import { type NestEnvelope, readNestEnvelope } from './nest-envelope';
 import { ServiceContext } from './service-context';
+import { encodeError, encodeResponse } from './service-reply';
 
 /** Logs unexpected errors, whose details are hidden from the caller. A pino logger satisfies this interface. */
 export interface ServiceLogger {
@@ -28,8 +31,11 @@ export type Authenticate = (request: ReceivedRequest) => Authentication;
 export interface EndpointOptions {
   readonly verb: string;
   readonly handler: MessageHandler<unknown, ServiceContext>;
-  /** If true, the handler receives the raw payload instead of parsed JSON. */
+  /** If true, the handler receives the raw payload instead of parsed JSON, except from Nest's envelope. */
   readonly raw: boolean;
+  /** If true, the endpoint executes calls that Nest emits. */
+  readonly isWrite: boolean;
+  readonly emits: EmitQueue;
   /** If true, the process stays ready even if the broker rejects this endpoint's subscriptions. */
   readonly optional: boolean;
   readonly authenticate: Authenticate;
@@ -55,15 +61,17 @@ export interface EndpointCounts {
 }
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
-const HEADER_BYTES_MAX = 1_024;
 const HEADER_LENGTH_MAX = 200;
-const MESSAGE_LENGTH_MAX = 1_024;
 /** The maximum number of concurrent requests of one member to one endpoint. */
 const MEMBER_IN_FLIGHT_MAX = 2_048;
 
 /** The NATS client decodes headers on their first use, and throws if they are malformed. They then count as absent. */
-const headerOf = (message: ServiceMsg, name: string): string | undefined =>
-  unlessThrown(() => message.headers?.get(name) || undefined);
+const headersIn = (message: ServiceMsg): MsgHdrs | undefined => unlessThrown(() => message.headers);
+
+const headerOf = (headers: MsgHdrs | undefined, name: string): string | undefined => headers?.get(name) || undefined;
+
+const headerBytes = (headers: MsgHdrs | undefined): number =>
+  sumOf(Array.from(headers ?? [], ([name, values]) => name.length + values.join().length));
 
 type Responder = Pick<ServiceMsg, 'respond' | 'respondError'>;
 
@@ -83,21 +91,30 @@ export class ServiceEndpoint {
 
   /** The message callback for the NATS client. It never throws. */
   readonly receive = (error: Error | null, message: ServiceMsg): void => {
-    // Ignore a request without a reply subject, because the caller could never learn its outcome.
-    if (error !== null || message.reply === undefined || message.reply === '') return;
+    if (error !== null) return;
+    const { subject, data: payload, reply = '' } = message;
+    const nest = readNestEnvelope(payload);
+    if (reply === '') {
+      // Any other message is ignored, because its sender may have published it by mistake and never learns the outcome.
+      if (nest !== undefined) this.enqueue(message, nest);
+      return;
+    }
     this.counts.requests += 1;
-    const { subject, data: payload, reply } = message;
-    const header = (name: string): string | undefined => headerOf(message, name);
+    const header = (name: string): string | undefined => headerOf(headersIn(message), name);
     const { member, replyHeaders } = this.options.authenticate({ subject, payload, header });
     const responder = replyHeaders === undefined ? message : withHeaders(message, replyHeaders);
     const inFlight = this.inFlight.get(member) ?? 0;
     if (inFlight >= Math.min(this.options.inFlightMax, member === undefined ? Infinity : MEMBER_IN_FLIGHT_MAX)) {
       this.counts.overloaded += 1;
-      this.refuse(responder, new ApiError(503, 'OVERLOADED', `${inFlight} requests are already in progress`));
+      this.refuse(responder, nest, new ApiError(503, 'OVERLOADED', `${inFlight} requests are already in progress`));
       return;
     }
     this.inFlight.set(member, inFlight + 1);
-    const work = this.answer(responder, new ServiceContext([subject, header, payload, reply, member]));
+    const work = this.answer(
+      responder,
+      nest,
+      new ServiceContext([subject, header, nest?.data ?? payload, reply, member]),
+    );
     this.working.add(work);
     this.counts.in_flight = this.working.size;
     void work.finally(() => {
@@ -112,23 +129,44 @@ export class ServiceEndpoint {
     await Promise.all(this.working);
   }
 
-  private async answer(message: Responder, context: ServiceContext): Promise<void> {
+  private enqueue(message: ServiceMsg, nest: NestEnvelope): void {
+    const { verb, emits, isWrite } = this.options;
+    // The headers are decoded now, so that a waiting call does not keep the socket's buffer in memory.
+    const headers = headersIn(message);
+    const context = new ServiceContext([message.subject, (name) => headerOf(headers, name), nest.data]);
+    const run = async (): Promise<void> => {
+      this.counts.requests += 1;
+      try {
+        if (!isWrite) throw new ApiError(400, 'NOT_SUPPORTED', `${verb} only reads, so call it with send`);
+        await this.call(nest, context);
+      } catch (thrown) {
+        this.countError(thrown);
+        this.stopIfFatal(thrown);
+        throw thrown;
+      }
+    };
+    emits.push({ verb, bytes: nest.data.length + headerBytes(headers), run });
+  }
+
+  private async answer(message: Responder, nest: NestEnvelope | undefined, context: ServiceContext): Promise<void> {
     const startMs = performance.now();
     try {
-      this.respond(message, await this.call(this.decode(context.payload), context));
+      const bytes = encodeResponse(await this.call(nest, context), nest, this.options.replyBytesMax());
+      this.send(() => message.respond(bytes));
     } catch (thrown) {
-      this.refuse(message, thrown);
+      this.refuse(message, nest, thrown);
     }
     this.counts.processing_ms += performance.now() - startMs;
   }
 
-  private async call(payload: unknown, context: ServiceContext): Promise<unknown> {
+  private async call(nest: NestEnvelope | undefined, context: ServiceContext): Promise<unknown> {
+    const payload = this.decode(context.payload, this.options.raw && nest === undefined);
     const value: unknown = await this.options.handler(payload, context);
     return isObservable(value) ? firstValueFrom(value, { defaultValue: null }) : value;
   }
 
-  private decode(bytes: Uint8Array): unknown {
-    const { payloadBytesMax, raw } = this.options;
+  private decode(bytes: Uint8Array, raw: boolean): unknown {
+    const { payloadBytesMax } = this.options;
     if (bytes.length > payloadBytesMax) {
       throw new ApiError(413, 'PAYLOAD_TOO_LARGE', `the request exceeds the limit of ${payloadBytesMax} bytes`, {
         bytes: bytes.length,
@@ -143,39 +181,22 @@ export class ServiceEndpoint {
     }
   }
 
-  private respond(message: Responder, value: unknown): void {
-    const bytes = Buffer.from(writeJson(value));
-    const bytesMax = this.options.replyBytesMax();
-    if (bytes.length > bytesMax) {
-      throw new ApiError(
-        500,
-        'REPLY_TOO_LARGE',
-        `the response is ${bytes.length} bytes, but the broker's limit is ${bytesMax}`,
-      );
-    }
-    this.send(() => message.respond(bytes));
-  }
-
-  private refuse(message: Responder, thrown: unknown): void {
-    const { status, body, intended } = errorReply(thrown);
-    this.counts.errors += 1;
-    if (!intended) this.log(thrown, 'handler failed');
+  private refuse(message: Responder, nest: NestEnvelope | undefined, thrown: unknown): void {
+    const reply = errorReply(thrown);
+    this.countError(thrown);
     // A header must be a single line. The body contains the full message.
-    const line = body.error.message.replace(/\p{Cc}+/gu, ' ').slice(0, HEADER_LENGTH_MAX);
-    this.send(() => message.respondError(status, line, Buffer.from(this.bodyText(body))));
-    if (thrown instanceof InvariantError) this.options.onFatal(thrown);
+    const line = reply.body.error.message.replace(/\p{Cc}+/gu, ' ').slice(0, HEADER_LENGTH_MAX);
+    this.send(() => message.respondError(reply.status, line, encodeError(reply, nest, this.options.replyBytesMax())));
+    this.stopIfFatal(thrown);
   }
 
-  private bodyText(body: ErrorBody): string {
-    // Fall back to a body without details if the handler's details are too large or cannot be serialized (a cycle, a
-    // BigInt).
-    const bare = { error: { code: body.error.code, message: body.error.message.slice(0, MESSAGE_LENGTH_MAX) } };
-    try {
-      const text = JSON.stringify(body);
-      return text.length * 3 + HEADER_BYTES_MAX <= this.options.replyBytesMax() ? text : JSON.stringify(bare);
-    } catch {
-      return JSON.stringify(bare);
-    }
+  private countError(thrown: unknown): void {
+    this.counts.errors += 1;
+    if (!(thrown instanceof ApiError)) this.log(thrown, 'handler failed');
+  }
+
+  private stopIfFatal(thrown: unknown): void {
+    if (thrown instanceof InvariantError) this.options.onFatal(thrown);
   }
 
   /** Sends a reply, and logs a failure. A reply that cannot be sent is lost, and the caller times out. */

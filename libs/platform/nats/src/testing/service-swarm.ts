@@ -66,6 +66,7 @@ export class ServiceSwarm {
       version: '1.2.3',
       ready: true,
       logger,
+      onEmitted: () => undefined,
       ...options,
     });
     @Module({ controllers: [controller] })

@@ -5,9 +5,11 @@ import { APP_FILTER, HttpAdapterHost } from '@nestjs/core';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { CLOSE_TIMEOUT_MS } from '../app/bus.module';
 import { LOGGER, type Logger } from '../app/logger.module';
+import { METRICS, type Metrics } from '../app/metrics.module';
 import { CONFIG, ON_FATAL, type OnFatal, type ServiceConfig } from '../app/process.module';
 import { HttpErrors } from '../http-errors';
 import { OpenRequests } from '../open-requests';
+import { emitReport } from './emit-report';
 
 /** The options of ApiModule. */
 export interface ApiOptions {
@@ -29,8 +31,14 @@ export class ApiModule {
       providers: [
         {
           provide: NatsServiceStrategy,
-          inject: [CONFIG, NatsBus, LOGGER, ON_FATAL],
-          useFactory: ({ swarm, nodeId }: ServiceConfig, bus: NatsBus, logger: Logger, onFatal: OnFatal) =>
+          inject: [CONFIG, NatsBus, LOGGER, METRICS, ON_FATAL],
+          useFactory: (
+            { swarm, nodeId }: ServiceConfig,
+            bus: NatsBus,
+            logger: Logger,
+            metrics: Metrics,
+            onFatal: OnFatal,
+          ) =>
             new NatsServiceStrategy({
               ...options,
               bus,
@@ -38,6 +46,7 @@ export class ApiModule {
               node: nodeId,
               version: VERSION,
               logger,
+              onEmitted: emitReport(metrics, logger),
               onFatal: (error) => onFatal(error.message),
               closeTimeoutMs: CLOSE_TIMEOUT_MS,
             }),

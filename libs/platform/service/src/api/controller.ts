@@ -72,6 +72,7 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
   const read = natsReader(first, ...sharing.slice(1));
   const extras = {
     raw: first.raw !== undefined,
+    isWrite: sharing.some(({ http, role }) => http?.startsWith('POST') === true && role !== 'reader'),
     inFlightMax: first.inFlightMax,
     optional: isOptionalEndpoint(sharing),
   };

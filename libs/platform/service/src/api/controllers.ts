@@ -17,7 +17,7 @@ export function apiController(service: Service): Type {
   class ApiController extends OperationsController {
     constructor(
       @Inject(HANDLERS) handlers: object,
-      @Inject(METRICS) metrics: Metrics,
+      @Inject(METRICS) metrics: Pick<Metrics, 'scrape'>,
       @Inject(UNREADY) unready: Unready,
     ) {
       super(operations, { ...handlers, ...processHandlers(service, metrics, unready) });

@@ -10,7 +10,11 @@ export type Unready = () => readonly string[];
 export const UNREADY = Symbol('unready');
 
 /** Returns the handlers of the operations that every process serves: probes, metrics and the API's description. */
-export function processHandlers(service: Service, metrics: Metrics, unready: Unready): Handlers<OfEveryProcess> {
+export function processHandlers(
+  service: Service,
+  metrics: Pick<Metrics, 'scrape'>,
+  unready: Unready,
+): Handlers<OfEveryProcess> {
   let document: OpenApiDocument | undefined;
   let page: string | undefined;
   const described = (): OpenApiDocument => (document ??= openApiDocument(service));

@@ -58,7 +58,7 @@ export function httpReader(operation: Operation): (request: HttpRequest) => Read
   });
 }
 
-function readEnvelope(envelope: unknown, header: Call['header']): ReadRequest {
+function readEnvelope(envelope: Uint8Array, header: Call['header']): ReadRequest {
   const answer = header(ANSWER_HEADER) ?? 'decided';
   if (answer !== 'decided' && answer !== 'accepted')
     throw invalidFields([{ field: ANSWER_HEADER, message: 'must be decided or accepted' }]);
@@ -78,7 +78,10 @@ export function natsReader(
   ...others: readonly Operation[]
 ): (payload: unknown, header: Call['header'], written: Uint8Array) => ReadRequest {
   const own = (operation.request ?? fields({})) as z.ZodObject;
-  if (operation.raw === 'envelope') return readEnvelope;
+  if (operation.raw === 'envelope')
+    // NestJS can send only JSON, so its request has the fields of the HTTP body.
+    return (payload, header) =>
+      payload instanceof Uint8Array ? readEnvelope(payload, header) : { request: parsed(own, payload) };
   const [item] = others;
   if (item?.http?.startsWith('POST') === true) {
     const first = { ...operation, read: natsReader(operation) };

@@ -61,7 +61,7 @@ class StoreModule {}
       readBody: () => ({ ok: false, reason: 'not JSON' }),
       after: { module: StoreModule, provider: STORE },
     }),
-    MetricsModule.forRoot(() => BARE_GUARD.metrics),
+    MetricsModule.forRoot(() => ({ ...BARE_GUARD.metrics, emits: { inc: jest.fn() } })),
   ],
   controllers: [apiController('security-monitor')],
   providers: [

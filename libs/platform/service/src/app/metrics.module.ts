@@ -1,9 +1,10 @@
-import { NatsBus } from '@concordat/nats';
+import { type EmitOutcome, NatsBus } from '@concordat/nats';
 import { type DynamicModule, Module } from '@nestjs/common';
 import { CONFIG, type ServiceConfig } from './process.module';
 
-/** The part of an app's metrics that `/metrics` serves. */
+/** The part of an app's metrics that its API uses. */
 export interface Metrics {
+  readonly emits: { inc(outcome: EmitOutcome): void };
   /** With `isPublic`, the response omits the names that only a reader may see. */
   scrape(isPublic?: boolean): Promise<{ readonly contentType: string; readonly body: string }>;
 }

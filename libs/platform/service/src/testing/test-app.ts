@@ -16,7 +16,7 @@ import { PAGE_SOURCE, type PageSource } from '../page/page-source';
 /** The values that a service's controllers inject. */
 export interface ApiParts<S extends Service> {
   readonly handlers: HandlersOf<S>;
-  readonly metrics: Metrics;
+  readonly metrics: Pick<Metrics, 'scrape'>;
   /** The source of the live page. Without it, the page is not served. */
   readonly page?: PageSource;
   readonly approvers?: ApproverPage | undefined;
