@@ -45,7 +45,10 @@ describe('graceful shutdown of a member', () => {
         },
         requests: { beginEnd: say('connections end'), end: () => Promise.resolve().then(say('no answer is owed')) },
         endWatching: say('watchers are told'),
-        logger: { info: (fields) => void steps.push(`undecided: ${String(Reflect.get(fields, 'undecided'))}`) },
+        logger: {
+          info: (fields) => void steps.push(`undecided: ${String(Reflect.get(fields, 'undecided'))}`),
+          warn: (fields) => void steps.push(JSON.stringify(fields)),
+        },
       },
       withinMs,
     );
@@ -81,7 +84,7 @@ describe('graceful shutdown of a member', () => {
     emits = 1;
     member.reachable = heard;
     await leave(withinMs);
-    expect(steps.at(-1)).toBe('undecided: 0');
+    expect(steps).toContain('{"calls":1}');
   });
 
   it.each([

@@ -9,7 +9,7 @@ export interface Leaving {
   readonly requests: Pick<OpenRequests, 'beginEnd' | 'end'>;
   /** Closes the WebSockets, so that watchers connect to another member. */
   readonly endWatching: () => void;
-  readonly logger: { info(fields: object, message: string): void };
+  readonly logger: Record<'info' | 'warn', (fields: object, message: string) => void>;
 }
 
 /**
@@ -26,6 +26,11 @@ export async function drain(leaving: Leaving, withinMs: number): Promise<void> {
   // A draining member refuses writes, and nobody would retry an emitted one.
   const hasEmits = (): boolean => strategy.pendingEmits > 0 && member.swarm().reachesQuorum;
   if (hasEmits()) await settledWithin(() => !hasEmits(), leftMs() / 2);
+  if (strategy.pendingEmits > 0)
+    logger.warn(
+      { calls: strategy.pendingEmits },
+      'stopping with emitted calls, which may be lost: raise DRAIN_TIMEOUT_MS',
+    );
   member.beginDrain();
   // Without a quorum nothing can be decided, so waiting is pointless.
   const owesNothing = (): boolean => member.proposals.submitted === 0 || !member.swarm().reachesQuorum;
