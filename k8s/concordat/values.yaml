@@ -115,7 +115,10 @@ api:
 approverPage:
   # The member that invites approvers and serves their page. Invite with `concordat client invite MEMBER/NAME`.
   member: node-0
-  # An Ingress that exposes only the approvers' page.
+  # A Service that exposes only the approvers' page, for your own HTTPRoute or Ingress. `ingress` also creates it.
+  service:
+    enabled: false
+  # An Ingress for that Service. Your annotations are added to those for ingress-nginx, which other controllers ignore.
   ingress:
     enabled: false
     className: ''

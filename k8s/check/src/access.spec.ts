@@ -3,7 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type IIngress } from 'kubernetes-models/networking.k8s.io/v1/Ingress';
-import { parse } from 'yaml';
+import { type IService } from 'kubernetes-models/v1/Service';
+import { parse, parseAllDocuments } from 'yaml';
 import { CHART, type RenderedChart, renderChart } from './objects';
 import { containersOf, ofKind, podTemplates } from './pods';
 
@@ -97,8 +98,47 @@ describe('the Ingresses', () => {
     ['the last member is node-3', { approverPage: { ...PAGE, member: 'node-4' } }],
     ['its own host name', { approverPage: PAGE, api: PAGE }],
     ['needs release 0.5.0', { approverPage: PAGE, image: { tag: '0.4.0' } }],
+    ['needs release 0.5.0', { approverPage: { service: { enabled: true } }, image: { tag: '0.4.0' } }],
   ])('reject values with the error "%s"', (error, values) => {
     expect(() => render(values)).toThrow(error);
+  });
+});
+
+describe("the approvers' page without the chart's Ingress", () => {
+  const SERVICE = { service: { enabled: true } };
+
+  it('has all other objects, and the page is not published by default', () => {
+    const withoutIngress = render({ approverPage: PAGE }).objects.filter(({ kind }) => kind !== 'Ingress');
+    expect(render({ approverPage: SERVICE }).objects).toEqual(withoutIngress);
+    expect(JSON.stringify(render({}).objects)).not.toMatch(/prod-concordat-approvers|APPROVER_PORT/);
+  });
+
+  it("has the Service, port, paths and certificate that the guide's route and TLS policy name", () => {
+    const [, example = ''] = /```yaml\n(apiVersion: gateway[^`]+)```/.exec(readFileSync(`${CHART}/README.md`, 'utf8'))!;
+    const [route, policy] = parseAllDocuments(example).map((each) => (each.toJS() as { spec: unknown }).spec);
+    const chart = render({ approverPage: SERVICE });
+    const { metadata, spec } = ofKind<IService>(chart.objects, 'Service').find((each) =>
+      each.spec?.ports?.some(({ targetPort }) => targetPort === 'approvers'),
+    )!;
+    const [port] = spec!.ports!;
+    const matches = routesOf(render({ approverPage: PAGE })).map((each) => ({ path: { value: each.split(' ')[0] } }));
+    expect(route).toMatchObject({ rules: [{ matches, backendRefs: [{ name: metadata.name, port: port!.port }] }] });
+    expect(policy).toMatchObject({ targetRefs: [{ name: metadata.name, sectionName: port!.name }] });
+
+    const out = provisioned(chart);
+    const certificate = new X509Certificate(readFileSync(`${out}/node-0/tls.pem`));
+    const { hostname } = (policy as { validation: { hostname: string } }).validation;
+    expect(certificate.checkHost(hostname)).toBe(hostname);
+    expect(certificate.verify(new X509Certificate(readFileSync(`${out}/client/ca.pem`)).publicKey)).toBe(true);
+  });
+
+  it.each([
+    [true, 'https'],
+    [false, 'http'],
+  ])('tells the controller its protocol if api.tls is %s', (tls, protocol) => {
+    const { objects } = render({ approverPage: SERVICE, api: { tls } });
+    const service = ofKind<IService>(objects, 'Service').find(({ metadata }) => metadata.name.endsWith('-approvers'));
+    expect(service?.spec?.ports).toMatchObject([{ name: protocol, appProtocol: protocol }]);
   });
 });
 
@@ -118,7 +158,8 @@ describe('the values of release 0.4.0', () => {
       'reused/values.yaml',
       JSON.stringify(defaults, (key, value: unknown) => (isNew(key) ? undefined : value)),
     );
-    for (const values of [{ api: API }, { approverPage: PAGE }, { podSecurityContext: { runAsUser: 7 } }])
+    const pages = [{ approverPage: PAGE }, { approverPage: { service: { enabled: true } } }];
+    for (const values of [{ api: API }, ...pages, { podSecurityContext: { runAsUser: 7 } }])
       expect(render(values, './reused').objects).toEqual(render(values).objects);
   });
 

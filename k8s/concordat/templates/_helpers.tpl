@@ -46,8 +46,14 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- end }}
 
 {{/* Returns "true" if the approvers' page has its own Ingress. */}}
-{{- define "concordat.publishesApprovers" -}}
+{{- define "concordat.hasApproverIngress" -}}
 {{- if dig "ingress" "enabled" false (.Values.approverPage | default dict) }}true{{ end -}}
+{{- end }}
+
+{{/* Returns "true" if the approvers' page has its own port and Service. */}}
+{{- define "concordat.publishesApprovers" -}}
+{{- $isWanted := dig "service" "enabled" false (.Values.approverPage | default dict) -}}
+{{- if or $isWanted (include "concordat.hasApproverIngress" .) }}true{{ end -}}
 {{- end }}
 
 {{/* Returns the name of the member that serves the approvers' page. */}}

@@ -43,18 +43,20 @@ spec:
 
 {{- if include "concordat.publishesApprovers" . }}
 {{- $page := printf "%s-approvers" $name }}
-{{- $ingress := deepCopy .Values.approverPage.ingress }}
+{{- $scheme := include "concordat.scheme" . }}
 {{- if include "concordat.hasOldImages" . }}
-{{- fail (printf "approverPage.ingress needs release 0.5.0 or newer, but image.tag is %s" .Values.image.tag) }}
+{{- fail (printf "approverPage needs release 0.5.0 or newer, but image.tag is %s" .Values.image.tag) }}
 {{- end }}
+{{- if include "concordat.hasApproverIngress" . }}
+{{- $ingress := deepCopy .Values.approverPage.ingress }}
 {{- if and .Values.api.ingress.enabled (eq $ingress.host .Values.api.ingress.host) }}
 {{- fail "approverPage.ingress.host equals api.ingress.host: give the page its own host name, or disable api.ingress" }}
 {{- end }}
-{{- $scheme := include "concordat.scheme" . }}
 {{- $nginx := dict "nginx.ingress.kubernetes.io/backend-protocol" $scheme "nginx.ingress.kubernetes.io/enable-access-log" "false" "nginx.ingress.kubernetes.io/limit-rps" "20" "nginx.ingress.kubernetes.io/limit-burst-multiplier" "10" "nginx.ingress.kubernetes.io/proxy-body-size" "64k" }}
 {{- $_ := set $ingress "annotations" (merge ($ingress.annotations | default dict) $nginx) }}
 ---
 {{ include "concordat.ingress" (list $ $page $ingress (list (list "/approve" $page (lower $scheme)) (list "/api/v1/approver" $page (lower $scheme)))) }}
+{{- end }}
 ---
 # The member serves nothing but the page on this port, however the ingress controller interprets paths.
 apiVersion: v1

@@ -120,6 +120,8 @@ spec:
           image: {{ include "concordat.image" (list $ "cli") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [secrets, create, --from=/swarm/identities, --prefix={{ include "concordat.secretPrefix" . }}]
+          # Some clusters add proxy variables to every pod.
+          env: [{ name: no_proxy, value: '*' }]
           {{- include "concordat.provisioning" . | nindent 10 }}
       volumes:
         - name: swarm

@@ -25,6 +25,8 @@ spec:
         - name: CONCORDAT_URL
           value: {{ include "concordat.scheme" . | lower }}://{{ $name }}:8002
         - { name: NODE_EXTRA_CA_CERTS, value: /swarm/ca.pem }
+        # Some clusters add proxy variables to every pod.
+        - { name: no_proxy, value: '*' }
         - { name: MEMBERS, value: '{{ .Values.members.replicas | default .Values.members.founders }}' }
         - { name: WAIT_SECONDS, value: '{{ .Values.api.testWaitSeconds | default 180 }}' }
         {{- with .Values.api.testTokenSecret }}
