@@ -71,7 +71,8 @@ x-nats: &nats
   networks: [broker]
   depends_on: { provision: { condition: service_completed_successfully } }
   healthcheck:
-    test: [CMD, wget, -q, -O, /dev/null, http://127.0.0.1:8222/healthz]
+    # Docker passes the proxy of ~/.docker/config.json to each container, and BusyBox's wget ignores no_proxy.
+    test: [CMD, wget, -q, -Y, 'off', -O, /dev/null, http://127.0.0.1:8222/healthz]
     interval: 2s
     timeout: 2s
     retries: 30
@@ -220,6 +221,10 @@ services:
       - sh
       - -euc
       - |
+        # A proxy cannot reach these services. Webhooks still use it, with the exceptions that Docker has passed.
+        no_proxy=$${no_proxy:-$${NO_PROXY:-}}
+        if [ "$$no_proxy" != '*' ]; then no_proxy=$$SERVICE_NAMES$${no_proxy:+,$$no_proxy}; fi
+        export no_proxy NO_PROXY="$$no_proxy"
         if [ "$$(id -u)" != 0 ]; then exec node /concordat/app/main.cjs "$$@"; fi
         if [ "$$(stat -c %u /files)" = 0 ]; then chown --reference=/owner /files; fi
         exec setpriv --reuid "$$(stat -c %u /files)" --regid "$$(stat -c %g /files)" --clear-groups \
@@ -230,6 +235,7 @@ services:
       CONCORDAT_CONTEXT: /swarm/context.json
       # The client's key and ticket store must outlast the container.
       HOME: /swarm/home
+      SERVICE_NAMES: node-0,node-1,node-2,node-3,node-4,node-5,node-6,orchestrator,security-monitor,validator,memory-logger,prometheus,grafana
       CONCORDAT_PAGE_URL: http://${ADDRESS:-127.0.0.1}:8002
       NATS_NKEY_FILE: /swarm/nats.nk
       NATS_TLS_CA_FILE: /swarm/ca.pem
@@ -278,6 +284,9 @@ services:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin}
       GF_ANALYTICS_REPORTING_ENABLED: 'false'
       GF_ANALYTICS_CHECK_FOR_UPDATES: 'false'
+      # Grafana would send its queries to a proxy, which cannot reach Prometheus. This replaces Docker's noProxy.
+      NO_PROXY: &grafana-exceptions prometheus,${NO_PROXY:-}
+      no_proxy: *grafana-exceptions
     networks: [api]
     depends_on: [prometheus]
     volumes:

@@ -277,6 +277,25 @@ export function ensureNginx() {
 }
 
 /**
+ * Returns the path of BusyBox, from the PATH or from Debian's package, which is unpacked into this repository. Throws a
+ * SetupError if it is not available.
+ *
+ * @returns {string}
+ */
+export function ensureBusybox() {
+  const folder = join(TOOLS, 'busybox');
+  const find = () =>
+    findOnPath('busybox') ?? ['bin', 'usr/bin'].map((bin) => join(folder, bin, 'busybox')).find(isExecutable);
+  if (!find() && findOnPath('apt-get')) {
+    log('fetching busybox (apt-get)');
+    fromApt(folder, ['download', 'busybox']);
+  }
+  const found = find();
+  if (found) return found;
+  throw new SetupError('busybox was not found: install it so that it is on the PATH.');
+}
+
+/**
  * Returns the path of the model checker Spin, from the PATH or from Debian's package, which is unpacked into this
  * repository. Throws a SetupError if Spin is not available, or if gcc, which Spin needs, is not on the PATH.
  *

@@ -6,7 +6,8 @@ const scheme = givenSetting('HTTP_TLS_CERT_FILE') ? 'https' : 'http';
 // This runs every few seconds in each container. An import would also load the module's WebSocket client.
 const { get } = createRequire(import.meta.url)(`node:${scheme}`);
 // Skip TLS verification: the request goes to this container, whose certificate may not list 127.0.0.1.
-const options = { rejectUnauthorized: false, timeout: 5_000 };
+// With NODE_USE_ENV_PROXY, the default agent would send the request to a proxy.
+const options = { agent: false, rejectUnauthorized: false, timeout: 5_000 };
 const request = get(`${scheme}://127.0.0.1:${givenSetting('HTTP_PORT')}/readyz`, options, (answer) => {
   answer.pipe(process.stdout);
   answer.on('end', () => process.exit(answer.statusCode === 200 ? 0 : 1));

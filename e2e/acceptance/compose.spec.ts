@@ -16,6 +16,12 @@ acceptNewSwarm(compose, () => {
     expect(await terminal.run(`stat -c %u:%g ${files} | uniq`)).toBe(USER);
   });
 
+  it("runs behind the proxy of Docker's configuration, and leaves it to commands for other hosts", async () => {
+    const print = 'printenv http_proxy';
+    expect(await terminal.run(`docker compose exec nats-0 ${print}`)).toMatch(/^http:/);
+    expect(await terminal.run(`docker compose run --rm concordat lock proxy -- ${print}`)).toMatch(/^http:/m);
+  });
+
   it('runs the documented state, lock and ticket commands', async () => {
     const [put = '', lock = '', identify = '', policy = '', run = ''] = guide('Commands').split('\n');
     expect(await terminal.run(put, lock)).toMatch(/deployed$/);

@@ -1,4 +1,5 @@
 import { ROOT } from '../../installed/empty-folder';
+import { USER_ENVIRONMENT } from '../../src/testing/user-environment';
 import { guideAt } from '../guide';
 import { asUser, USER } from './agent-container';
 import { Deployment } from './deployment';
@@ -6,6 +7,8 @@ import { Deployment } from './deployment';
 export const guide = guideAt('docs/operating/docker.md');
 
 const SERVERS = [8002, 8003, 8004, 8005].map((port) => `http://127.0.0.1:${port}`).join();
+/** Nothing listens at this address in a container, so each request that uses the proxy fails. */
+const PROXY = 'http://127.0.0.1:3128';
 
 /** The swarm of docker-compose.yml, in a directory that does not belong to root. */
 export class Compose extends Deployment {
@@ -14,8 +17,12 @@ export class Compose extends Deployment {
   readonly anonymousStatus = 401;
 
   async install(root: string): Promise<void> {
-    // Neither Debian nor npm has Grafana.
-    this.terminal.write('docker-compose.override.yml', { services: { grafana: { profiles: ['omitted'] } } });
+    // A company's base image may set this variable.
+    const proxied = { environment: { NODE_USE_ENV_PROXY: '1' } };
+    this.terminal.write('docker-compose.override.yml', {
+      // Neither Debian nor npm has Grafana.
+      services: { 'node-0': proxied, orchestrator: proxied, operator: proxied, grafana: { profiles: ['omitted'] } },
+    });
     await this.copyFiles(root);
     // The test host has built the images. An interrupted run may have left volumes.
     await this.terminal.run('docker compose down --volumes', guide('Running with Docker').replace(' --build', ''));
@@ -71,8 +78,18 @@ export class Compose extends Deployment {
     return this.terminal.run(`docker compose run --rm operator ${line}`);
   }
 
+  /** Makes Docker pass a proxy without exceptions to each new container. */
+  private configureProxy(): void {
+    const { terminal } = this;
+    terminal.link('.docker/cli-plugins', `${USER_ENVIRONMENT['DOCKER_CONFIG'] ?? ''}/cli-plugins`);
+    terminal.write('.docker/config.json', { proxies: { default: { httpProxy: PROXY, httpsProxy: PROXY } } });
+    terminal.env['DOCKER_CONFIG'] = terminal.file('.docker');
+  }
+
   private async copyFiles(root: string): Promise<void> {
     this.terminal.installCommand(root);
+    // Releases up to 0.5.0 do not start behind a proxy.
+    if (root === ROOT) this.configureProxy();
     await this.terminal.run(`cp -r '${root}'/{docker-compose.yml,observability} .`, `chown -R ${USER} observability`);
   }
 }

@@ -40,6 +40,9 @@ export const ensuredSystemdAnalyze = (): string => ensured('ensureSystemdAnalyze
 /** Finds or installs nginx, and returns its path. Throws if that fails. */
 export const ensuredNginx = (): string => ensured('ensureNginx') as string;
 
+/** Finds or installs BusyBox, and returns its path. Throws if that fails. */
+export const ensuredBusybox = (): string => ensured('ensureBusybox') as string;
+
 /** PostgreSQL's server programs. */
 export interface PostgresPrograms {
   readonly bin: string;
