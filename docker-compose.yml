@@ -61,7 +61,7 @@ x-member-environment: &member-environment
 
 x-nats: &nats
   <<: *hardened
-  image: ${NATS_IMAGE:-nats:2.14.3-alpine}
+  image: ${NATS_IMAGE:-nats:2.15.3-alpine}
   user: 10001:10001
   # A new release changes this label, so Compose restarts the server, which then loads that release's permissions.
   labels:

@@ -136,7 +136,7 @@ nats:
   # streams.
   jetstreamDomain: ''
   servers: 3
-  image: nats:2.14.3
+  image: nats:2.15.3
   storage: { size: 10Gi, className: '' }
   resources:
     requests: { cpu: 250m, memory: 256Mi }

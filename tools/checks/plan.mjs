@@ -29,6 +29,41 @@ const RUNNERS = {
 const PROCESS_PARTS = 5;
 const MUTANT_PARTS = 2;
 
+/**
+ * The suites that depend on the NATS server's behaviour, as files or directories. Each part of `.ci/full` that is named
+ * here repeats them with a current server.
+ */
+const BROKER_SUITES = {
+  'current-nats-1': [
+    'libs/platform/nats/',
+    'libs/operations/local-swarm/src/broker/',
+    'libs/operations/provisioning/',
+    'apps/cli/src/commands/deployment/',
+    'apps/consensus-node/src/live/decision-stream.full.spec.ts',
+    'e2e/src/audit-log.spec.ts',
+    'e2e/src/audit-log-retention.spec.ts',
+    'e2e/src/broker-permissions.spec.ts',
+    'e2e/src/broker-refusals.spec.ts',
+    'e2e/src/broker-servers.spec.ts',
+    'e2e/src/compose-proxy.spec.ts',
+    'e2e/src/nats-lines.spec.ts',
+    'e2e/src/provisioned-access.spec.ts',
+    'e2e/src/provisioned-broker.spec.ts',
+    'e2e/src/released-data.full.spec.ts',
+    'e2e/src/released-data.quick.spec.ts',
+    'e2e/src/restricted/broker.spec.ts',
+  ],
+  'current-nats-2': [
+    'e2e/src/chaos.spec.ts',
+    'e2e/src/partition.spec.ts',
+    'e2e/src/party-clients.spec.ts',
+    'e2e/src/party-renewal.spec.ts',
+    'e2e/src/released-data.party.full.spec.ts',
+    'e2e/installed/founding.spec.ts',
+    'e2e/released/broker-permissions.spec.ts',
+  ],
+};
+
 /** @param {string} name @param {readonly string[]} args @returns {Step} */
 const script = (name, ...args) => ({ name, command: ['node', ...args] });
 
@@ -67,6 +102,20 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
   /** @param {readonly Step[]} steps */
   const onImageNode = (steps) => steps.map((step) => ({ ...step, node }));
 
+  /** Throws if the path has no spec, so that a renamed suite is not left out. @param {string} path */
+  const specsAt = (path) => {
+    const specs = allSpecs.filter((spec) => (path.endsWith('/') ? spec.startsWith(path) : spec === path));
+    if (specs.length === 0)
+      throw new Error(`there is no spec at ${path}: update BROKER_SUITES in tools/checks/plan.mjs`);
+    return specs;
+  };
+  /** @param {readonly string[]} paths @returns {Step[]} */
+  const onCurrentBroker = (paths) =>
+    jest(paths.flatMap(specsAt)).map((step) => ({
+      ...step,
+      command: ['node', 'scripts/with-current-broker.mjs', ...step.command],
+    }));
+
   const gate = [
     reporting('mutants', 'tools/mutants/main.mjs', '--recent'),
     // It uses the CPU while later tests wait. It is not first, because two steps would then download the same Node.js.
@@ -89,6 +138,7 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
     ...Object.fromEntries(
       select('full', 'acceptance').map((spec) => [`acceptance-${basename(spec, '.spec.ts')}`, jest([spec])]),
     ),
+    ...Object.fromEntries(Object.entries(BROKER_SUITES).map(([part, paths]) => [part, onCurrentBroker(paths)])),
     releases: jest(select('full', 'released')),
     packages: [...jest(select('full', 'installed')), script('examples', 'scripts/examples.mjs')],
     platforms: jest(select('full', 'platforms')),

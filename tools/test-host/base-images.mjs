@@ -1,6 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureNatsServer, ensurePrometheus } from '../../scripts/ensure.mjs';
+import { ensureCurrentNatsServer } from '../../scripts/current-broker.mjs';
+import { ensurePrometheus } from '../../scripts/ensure.mjs';
 import { ensurePackages, run, WORK } from './commands.mjs';
 
 const DEBIAN = 'concordat-test/debian';
@@ -81,12 +82,12 @@ const nodeImage = (env) =>
   );
 
 /** Builds an image that contains one program from this machine, which must also run Debian. */
-const programImage = (env, name, path, lines = []) =>
+const programImage = (env, name, program, path, lines = []) =>
   image(
     env,
     name,
-    [`COPY ${name} /usr/local/bin/${name}`, 'RUN ln -s /bin/busybox /usr/local/bin/wget', ...lines],
-    (context) => cpSync(path, join(context, name), { dereference: true }),
+    [`COPY program /usr/local/bin/${program}`, 'RUN ln -s /bin/busybox /usr/local/bin/wget', ...lines],
+    (context) => cpSync(path, join(context, 'program'), { dereference: true }),
   );
 
 /**
@@ -97,12 +98,15 @@ const programImage = (env, name, path, lines = []) =>
  * @param {NodeJS.ProcessEnv} env the environment for the Docker engine
  */
 export async function makeBaseImages(env) {
+  const nats = ensureCurrentNatsServer();
   await debian(env);
   await image(env, 'pause', ['ENTRYPOINT ["/bin/busybox", "sleep", "infinity"]']);
   return {
     NODE_IMAGE: await nodeImage(env),
-    NATS_IMAGE: await programImage(env, 'nats-server', ensureNatsServer(), ['ENTRYPOINT ["nats-server"]']),
-    PROMETHEUS_IMAGE: await programImage(env, 'prometheus', ensurePrometheus().prometheus, [
+    NATS_IMAGE: await programImage(env, `nats-${nats.version.toLowerCase()}`, 'nats-server', nats.path, [
+      'ENTRYPOINT ["nats-server"]',
+    ]),
+    PROMETHEUS_IMAGE: await programImage(env, 'prometheus', 'prometheus', ensurePrometheus().prometheus, [
       'RUN install -d -o nobody /prometheus',
       'USER nobody',
     ]),

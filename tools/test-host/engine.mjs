@@ -1,16 +1,8 @@
 import { spawn } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { fromDebianSuite } from '../../scripts/debian-suite.mjs';
+import { SetupError } from '../../scripts/ensure.mjs';
 import { until } from '../testing/until.mjs';
 import { ensurePackages, run, WORK } from './commands.mjs';
 
@@ -19,25 +11,12 @@ const COMPOSE_RELEASE = 'trixie';
 const CONFIG = join(WORK, 'docker-config');
 
 /** Downloads the Docker CLI plugins from COMPOSE_RELEASE, and unpacks them into this repository. */
-async function fetchPlugins(folder) {
-  const work = join(WORK, 'apt');
-  for (const name of ['lists/partial', 'archives/partial']) mkdirSync(join(work, name), { recursive: true });
-  const sources = join(work, 'sources.list');
-  const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
-  writeFileSync(sources, `deb [signed-by=${keyring}] http://deb.debian.org/debian ${COMPOSE_RELEASE} main\n`);
-  const own = {
-    'Dir::Etc::sourcelist': sources,
-    'Dir::Etc::sourceparts': '/dev/null',
-    'Dir::State::lists': `${work}/lists`,
-    'Dir::Cache': work,
-  };
-  const options = Object.entries(own).flatMap(([key, value]) => ['-o', `${key}=${value}`]);
-  await run('apt-get', [...options, 'update']);
-  await run('apt-get', [...options, 'download', 'docker-compose', 'docker-buildx'], { cwd: work });
-  for (const name of readdirSync(work).filter((file) => file.endsWith('.deb')))
-    await run('dpkg-deb', ['-x', join(work, name), join(work, 'unpacked')]);
+function fetchPlugins(folder) {
+  const unpacked = join(WORK, 'docker-plugins');
+  if (!fromDebianSuite(COMPOSE_RELEASE, unpacked, ['docker-compose', 'docker-buildx']))
+    throw new SetupError(`Docker Compose of Debian ${COMPOSE_RELEASE} could not be downloaded: check apt's sources.`);
   mkdirSync(folder, { recursive: true });
-  const plugins = join(work, 'unpacked/usr/libexec/docker/cli-plugins');
+  const plugins = join(unpacked, 'usr/libexec/docker/cli-plugins');
   for (const name of readdirSync(plugins)) symlinkSync(join(plugins, name), join(folder, name));
 }
 
@@ -45,7 +24,7 @@ async function fetchPlugins(folder) {
 export async function ensureDocker() {
   await run('dockerd', ['--version']).catch(() => ensurePackages('docker.io', 'iptables'));
   const plugins = join(CONFIG, 'cli-plugins');
-  if (!existsSync(plugins)) await fetchPlugins(plugins);
+  if (!existsSync(plugins)) fetchPlugins(plugins);
 }
 
 /**
