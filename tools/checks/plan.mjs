@@ -47,6 +47,7 @@ const BROKER_SUITES = {
     'e2e/src/broker-servers.spec.ts',
     'e2e/src/compose-proxy.spec.ts',
     'e2e/src/nats-lines.spec.ts',
+    'e2e/src/nest-client-proxy.spec.ts',
     'e2e/src/provisioned-access.spec.ts',
     'e2e/src/provisioned-broker.spec.ts',
     'e2e/src/released-data.full.spec.ts',
