@@ -34,7 +34,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
   beforeAll(async () => {
     // Use slow heartbeats, so that the members replace a frozen PBFT leader before that leader has missed three
     // heartbeats. After three missed heartbeats, the members would report that they have no quorum.
-    const environment = { STATUS_INTERVAL_MS: engine === 'pbft' ? '2000' : '500' };
+    const environment = { STATUS_INTERVAL_MS: engine === 'pbft' ? '2000' : '500', PHASE_TIMEOUT_MS: '1500' };
     swarm = await Swarm.start({ timeouts: 'production', engine, checkpointInterval: 8, environment });
     changes = new Changes(swarm);
     bus = await connectBus({ url: swarm.nats.url, name: 'e2e' });

@@ -32,8 +32,9 @@ identities:
   # Secrets are named <prefix>-<identity>. If empty, the prefix is the release's full name, such as prod-concordat.
   secretPrefix: ''
   # The number of operator keys that the Job generates, and the number of operators that must approve a change. A
-  # threshold of 0 means a majority. After installation, change both with `concordat operator`.
-  operators: 1
+  # threshold of 0 means a majority, and 0 operators means one, or as many as the threshold needs. After installation,
+  # change both with `concordat operator`.
+  operators: 0
   operatorThreshold: 0
   # Additional options for `concordat setup provision`, such as ['--engine', 'hotstuff']. They apply only when the
   # genesis is created.

@@ -30,7 +30,7 @@ export const SCHEMAS = {
   LOG_KEY_FILE: z.string(),
   /** Number of days for which entries are retained, measured by the members' log time. */
   RETENTION_DAYS: integerSetting(1, 3_650),
-  /** Number of days for which evidence, operators' changes and critical threats are retained. */
+  /** Number of days for which evidence, operators' changes and critical threats are retained at least. */
   CRITICAL_RETENTION_DAYS: integerSetting(1, 3_650),
   /**
    * Number of days for which finished tickets and changes are retained at least. `auto` is 400, or `RETENTION_DAYS` for

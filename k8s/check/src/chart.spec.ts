@@ -43,6 +43,7 @@ describe('the Helm chart', () => {
     const env = (spec?.containers ?? []).flatMap((container) => container.env ?? []);
     return {
       env: Object.fromEntries(env.map((variable) => [variable.name, variable.value])),
+      args: spec?.initContainers?.[0]?.args,
       graceSeconds: spec?.terminationGracePeriodSeconds,
     };
   }
@@ -96,7 +97,21 @@ describe('the Helm chart', () => {
       expect.arrayContaining(['--operators=3', '--operator-threshold=2']),
     );
     expect(notes).toContain('operator-2.json');
-    expect(() => podOf('provision', '{ identities: { operatorThreshold: 2 } }')).toThrow('identities.operators is 1');
+    expect(() => podOf('provision', '{ identities: { operators: 1, operatorThreshold: 2 } }')).toThrow(
+      'identities.operatorThreshold is 2, but identities.operators is 1',
+    );
+  });
+
+  it('generates as many operator keys as a threshold needs that is set alone', () => {
+    const { args } = podOf('provision', '{ identities: { operatorThreshold: 2 } }');
+    expect(args).toEqual(expect.arrayContaining(['--operators=2', '--operator-threshold=2']));
+  });
+
+  it('creates no genesis that TOTAL_NODES or BYZANTINE_THRESHOLD contradicts', () => {
+    const members = (values: string) => () => podOf('provision', `{ members: { ${values} } }`);
+    expect(members("settings: { TOTAL_NODES: '7' }")).toThrow('TOTAL_NODES is 7, but members.founders is 4');
+    expect(members("settings: { BYZANTINE_THRESHOLD: '2' }")).toThrow('needs members.founders=7');
+    expect(members("founders: 7, settings: { TOTAL_NODES: '7', BYZANTINE_THRESHOLD: '2' }")).not.toThrow();
   });
 
   it('passes `helm lint --strict`', () => {

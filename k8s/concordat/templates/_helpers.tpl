@@ -260,6 +260,11 @@ Arguments: (list $ NAME CLAIM "members.storage" .Values.members.storage)
 {{- end -}}
 {{- end }}
 
+{{/* Returns the number of operator keys to generate. The default is the least number that the threshold allows. */}}
+{{- define "concordat.operators" -}}
+{{- .Values.identities.operators | default .Values.identities.operatorThreshold | default 1 | int -}}
+{{- end }}
+
 {{/* Returns the number of members that may fail at the same time: floor((n - 1) / 3). */}}
 {{- define "concordat.faults" -}}
 {{- $members := min .Values.members.founders (.Values.members.replicas | default .Values.members.founders) -}}

@@ -1,9 +1,18 @@
 {{- if .Values.identities.provision }}
 {{- $name := printf "%s-provision" (include "concordat.name" .) }}
 {{- $api := include "concordat.name" . }}
-{{- $operators := int (default 1 .Values.identities.operators) }}
+{{- $operators := int (include "concordat.operators" .) }}
 {{- if gt (int .Values.identities.operatorThreshold) $operators }}
 {{- fail (printf "identities.operatorThreshold is %d, but identities.operators is %d: lower the threshold, or add operators" (int .Values.identities.operatorThreshold) $operators) }}
+{{- end }}
+{{- $founders := int .Values.members.founders }}
+{{- $total := int (.Values.members.settings.TOTAL_NODES | default $founders) }}
+{{- if ne $total $founders }}
+{{- fail (printf "members.settings.TOTAL_NODES is %d, but members.founders is %d: set both to the number of members in the genesis" $total $founders) }}
+{{- end }}
+{{- $faults := int .Values.members.settings.BYZANTINE_THRESHOLD }}
+{{- if ge (int (mul 3 $faults)) $founders }}
+{{- fail (printf "members.settings.BYZANTINE_THRESHOLD is %d, but members.founders is %d: a new swarm needs members.founders=%d" $faults $founders (add1 (mul 3 $faults))) }}
 {{- end }}
 {{- $servers := list }}
 {{- if not .Values.nats.externalUrl }}

@@ -78,8 +78,15 @@ describe('operator options of `concordat setup provision`', () => {
     expect((await provision(out)).err).toContain('key.json is missing');
   });
 
+  it('let the number of operators follow a threshold, and the number of members follow --f', async () => {
+    const out = join(temporary.path, 'following');
+    expect((await run(['provision', '--out', out, '--operator-threshold=2', '--f=2'])).exitCode).toBe(EXIT.done);
+    const { table } = readGenesisFile(join(out, 'node-0', 'genesis.json'));
+    expect([table.operators.length, table.members.length]).toEqual([2, 7]);
+  });
+
   it.each([
-    [['--operator-threshold=2'], 'the number of operators is 1'],
+    [['--operators=1', '--operator-threshold=2'], 'the number of operators is 1'],
     [['--operators=3', '--operator-threshold=2', '--protocol-version=2'], 'needs protocol 3'],
     [['--operators=65'], '64'],
   ])(

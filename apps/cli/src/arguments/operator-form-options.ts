@@ -9,7 +9,7 @@ export const operatorFormOptions = (command: Command): Command =>
   command
     .option(
       '--operators <n>',
-      'number of operator keys to generate for a new swarm (default: 1)',
+      'number of operator keys to generate for a new swarm (default: 1, or as many as --operator-threshold needs)',
       integer(1, OPERATORS_MAX),
     )
     .option(

@@ -1,6 +1,7 @@
 import { fileJson, JsonFileError } from '@concordat/crypto';
 import {
   type Environment,
+  GENESIS_ADVICE,
   type RawSetting,
   normalizeSetting,
   readSetting,
@@ -8,6 +9,7 @@ import {
   shownSetting,
 } from '@concordat/service';
 import { type z } from 'zod';
+import { withFollowingDefaults } from './constraints';
 import {
   COMPARED,
   type ComparedSettings,
@@ -101,7 +103,7 @@ function profileOf(
 }
 
 /**
- * Reads the settings from the environment and the configuration file, and validates each setting separately. The
+ * Reads the settings from the environment and the configuration file, and validates them without the genesis. The
  * environment takes precedence. Never throws.
  */
 export function loadSettings(env: Environment, readFile: (path: string) => Uint8Array): LoadedSettings {
@@ -120,17 +122,12 @@ export function loadSettings(env: Environment, readFile: (path: string) => Uint8
   };
   for (const [name, schema] of Object.entries(REQUIRED)) {
     if (given.has(name)) parse(name, schema, undefined);
-    else problems.push({ key: name, message: 'is missing' });
+    else problems.push({ key: name, message: name === 'GENESIS_FILE' ? `is missing${GENESIS_ADVICE}` : 'is missing' });
   }
   for (const [name, schema] of Object.entries(LOCAL)) parse(name, schema, DEFAULTS[name as keyof typeof DEFAULTS]);
   for (const [name, schema] of Object.entries(COMPARED)) parse(name, schema, undefined);
-  const settings = Object.fromEntries(parsed) as Partial<LocalSettings>;
+  const explicit = new Set(given.keys());
+  const settings = withFollowingDefaults(Object.fromEntries(parsed), explicit, problems);
   const compared = Object.fromEntries([...parsed].filter(([name]) => name in COMPARED)) as ComparedSettings;
-  const { VIEW_CHANGE_TIMEOUT_MS: base, VIEW_CHANGE_TIMEOUT_MAX_MS: cap } = settings;
-  if (base !== undefined && cap !== undefined && cap < base)
-    problems.push({
-      key: 'VIEW_CHANGE_TIMEOUT_MAX_MS',
-      message: `must not be less than VIEW_CHANGE_TIMEOUT_MS, which is ${base}`,
-    });
-  return { settings, compared, explicit: new Set(given.keys()), problems };
+  return { settings, compared, explicit, problems };
 }

@@ -115,19 +115,6 @@ describe('member settings', () => {
     expect(settle(asked).replica.idleStatusIntervalMs).toBe(333);
   });
 
-  it("lower a default batch size to the cluster's limit, but reject an explicitly configured size above that limit", () => {
-    const small = { ...table, batchRequestsMax: 50 };
-    const settleIn = (env: Environment): NodeSettings =>
-      settleSettings(
-        loadSettings(env, () => new Uint8Array(0)),
-        small,
-        [],
-      );
-    expect(settleIn(needed).replica.batchSize).toBe(50);
-    expect(settleIn({ ...needed, PROFILE: 'high-throughput' }).replica.batchSize).toBe(50);
-    expect(() => settleIn({ ...needed, BATCH_SIZE: '51' })).toThrow('BATCH_SIZE must be at most 50');
-  });
-
   const bad: readonly [string, Environment][] = [
     ['NODE_ID', { NODE_ID: 'a.b' }],
     ['NODE_ID', { NODE_ID: '' }],
@@ -143,10 +130,10 @@ describe('member settings', () => {
     ['PHASE_TIMEOUT_MS', { PHASE_TIMEOUT_MS: 'soon' }],
     ['PHASE_TIMEOUT_MS', { PHASE_TIMEOUT_MS: '0' }],
     ['PHASE_TIMEOUT_MS', { PHASE_TIMEOUT_MS: '1e3' }],
-    ['VIEW_CHANGE_TIMEOUT_MAX_MS', { VIEW_CHANGE_TIMEOUT_MS: '5000' }],
+    ['VIEW_CHANGE_TIMEOUT_MS', { VIEW_CHANGE_TIMEOUT_MS: '5000', VIEW_CHANGE_TIMEOUT_MAX_MS: '4000' }],
     ['STATUS_INTERVAL_MS', { STATUS_INTERVAL_MS: '-1' }],
     ['BATCH_SIZE', { BATCH_SIZE: '0' }],
-    ['PIPELINE_DEPTH', { PIPELINE_DEPTH: '257' }],
+    ['PIPELINE_DEPTH', { PIPELINE_DEPTH: '0' }],
     ['EAGER_DEPTH', { EAGER_DEPTH: '0' }],
     ['POOL_ENVELOPES_MAX', { POOL_ENVELOPES_MAX: '0' }],
     ['POOL_BYTES_MAX', { POOL_BYTES_MAX: '1' }],
@@ -161,6 +148,7 @@ describe('member settings', () => {
     ['PROFILE', { PROFILE: 'toString' }],
     ['TOTAL_NODES', { TOTAL_NODES: '5' }],
     ['BYZANTINE_THRESHOLD', { BYZANTINE_THRESHOLD: '0' }],
+    ['CONSENSUS_THRESHOLD', { CONSENSUS_THRESHOLD: '2' }],
     ['CONSENSUS_PROTOCOL', { CONSENSUS_PROTOCOL: 'hotstuff' }],
     ['WEIGHTED_VOTING', { WEIGHTED_VOTING: 'true' }],
     ['REQUIRE_SIGNATURES', { REQUIRE_SIGNATURES: 'false' }],
@@ -200,6 +188,7 @@ describe('member settings', () => {
       COMPRESSION_ENABLED: 'false',
       REQUIRE_SIGNATURES: 'true',
       ENABLE_CRYPTO: 'true',
+      CONSENSUS_THRESHOLD: '3',
     };
     expect(problemsOf({ ...needed, ...agreed, ...off, HOME: '/root', NODE_ENV: 'production' })).toEqual([]);
   });

@@ -91,11 +91,11 @@ export const LOCAL = {
   COMPRESSION_MIN_BYTES: integer(64, 1 << 20),
   /** Apply the profile `edge`. If `PROFILE` names another profile, that profile's values take precedence. */
   EDGE_OPTIMIZED: flag,
-  /** Maximum number of requests in one batch. Must not exceed `batch_requests_max` of the genesis. */
+  /** Maximum number of requests in one batch. The genesis caps it at `batch_requests_max`. */
   BATCH_SIZE: integer(1, 10_000),
   /**
-   * PBFT: maximum number of sequences that are proposed but not yet executed. Must not exceed `window_size` of the
-   * genesis.
+   * PBFT: maximum number of sequences that are proposed but not yet executed. The genesis caps it at
+   * `window_size`.
    */
   PIPELINE_DEPTH: integer(1, 1 << 17),
   /**
@@ -187,6 +187,7 @@ export const LOCAL = {
 export const COMPARED = {
   TOTAL_NODES: integer(1, 1024),
   BYZANTINE_THRESHOLD: integer(0, 341),
+  CONSENSUS_THRESHOLD: integer(1, 1024),
   CONSENSUS_PROTOCOL: z.string().toLowerCase(),
   WEIGHTED_VOTING: flag,
   REQUIRE_SIGNATURES: flag,

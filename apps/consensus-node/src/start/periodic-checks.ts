@@ -16,6 +16,8 @@ import { type NodeConfig } from './configure';
 
 /** The interval between checks in a quiet swarm. A caller's timeout can be noticed this much too late. */
 const QUIET_CHECK_INTERVAL_MS = 500;
+/** A long heartbeat interval must not delay the member's readiness, or the timeouts of its callers. */
+const CHECK_INTERVAL_MS_MAX = 1_000;
 
 /**
  * Runs the member's periodic checks once per heartbeat interval or more often, and watches its NATS server. The checks
@@ -78,7 +80,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
 
   private scheduleCheck(): void {
     const leastMs = this.member.isQuiet ? QUIET_CHECK_INTERVAL_MS : 0;
-    const delayMs = Math.max(leastMs, heartbeatMaxMs(this.config.settings.replica));
+    const delayMs = Math.min(CHECK_INTERVAL_MS_MAX, Math.max(leastMs, heartbeatMaxMs(this.config.settings.replica)));
     this.timer = setTimeout(() => {
       this.scheduleCheck();
       this.check();

@@ -13,10 +13,16 @@ export {
   TABLE_TERM_END,
   tableGuardIn,
 } from './folder/guard-credentials';
-export { checkOperatorForm, foundingThreshold, supportsThreshold, type OperatorForm } from './folder/operator-form';
+export {
+  checkOperatorForm,
+  foundingThreshold,
+  operatorCountOf,
+  supportsThreshold,
+  type OperatorForm,
+} from './folder/operator-form';
 export { createOperatorKeys, numberedKeyFiles } from './folder/operator-keys';
 export { DEFAULT_SWARM, openSwarmState, type SwarmState } from './folder/state-folder';
-export { checkForm, PROFILES, settingsOf, type SwarmForm } from './folder/swarm-form';
+export { checkForm, defaultNodes, PROFILES, settingsOf, type SwarmForm } from './folder/swarm-form';
 export { DEFAULT_GUARDS_PORT, GUARDS, LocalGuards, type GuardName, type RunningGuard } from './local-guards';
 export { describeEnd, LocalSwarm } from './local-swarm';
 export { createMemberPaths } from './members/add-member';
@@ -36,3 +42,4 @@ export type { Ready, SupervisorHost, SupervisorOptions } from './supervisor/opti
 export { Supervisor } from './supervisor/supervisor';
 export type { SupervisorSystem } from './supervisor/system';
 export { TemporarySwarm, type TemporarySwarmOptions } from './temporary-swarm';
+export { LOCAL_NODES_MAX } from './folder/founding-settings';

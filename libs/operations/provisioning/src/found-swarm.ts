@@ -6,7 +6,9 @@ import {
   checkForm,
   checkOperatorForm,
   createOperatorKeys,
+  defaultNodes,
   foundingThreshold,
+  operatorCountOf,
   settingsOf,
   supportsThreshold,
   tableGuardIn,
@@ -28,14 +30,12 @@ import { type Files } from './files';
 
 /** The settings of a new swarm. */
 export interface Founding extends SwarmForm, OperatorForm {
-  /** The number of members. Defaults to the number in an existing genesis, or to four. */
+  /** The number of members. Defaults to the number in an existing genesis, or to `defaultNodes`. */
   readonly nodes?: number;
   readonly swarm: string;
   readonly f?: number;
   readonly scheme: SignatureScheme;
 }
-
-const DEFAULT_NODES = 4;
 
 /** Returns the names of the identity directories in `out`, including incomplete ones. */
 export const foldersIn = (out: string): readonly string[] =>
@@ -77,12 +77,12 @@ export function foundSwarm(files: Files, out: string, founding: Founding): Genes
     return there;
   }
   const operatorThreshold = foundingThreshold(founding);
-  const nodes = founding.nodes ?? DEFAULT_NODES;
+  const nodes = founding.nodes ?? defaultNodes(f);
   const settings = settingsOf(founding, nodes, f);
   const members = createMemberKeys(out, nodes, scheme, needsBlsKeys(settings));
   for (const { nodeId } of members) files.note(keyFileOf(out, nodeId));
   files.folder(join(out, 'operator'));
-  const operatorKeys = createOperatorKeys(join(out, 'operator'), founding.operators ?? 1, scheme);
+  const operatorKeys = createOperatorKeys(join(out, 'operator'), operatorCountOf(founding), scheme);
   for (const { file } of operatorKeys) files.note(file);
   const operators = operatorKeys.map(({ publicKey }) => publicKey);
   // Unlike a signed appointment, an entry in the member table can be revoked, and is valid under any threshold.

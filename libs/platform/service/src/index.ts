@@ -33,7 +33,7 @@ export { HTTP_OPTIONS, type HttpOptions } from './http-app';
 export { isLocalHost, OriginCheck } from './access/origin-check';
 export { configureGuard, GUARD_SETTINGS, type GuardIdentity } from './guard-settings';
 export { normalizeSetting } from './normalize-input';
-export { readGenesis } from './genesis-setting';
+export { GENESIS_ADVICE, readGenesis } from './genesis-setting';
 export { LongWork } from './long-work';
 export { OpenRequests, settledWithin } from './open-requests';
 export { APPROVER_PAGE, approverController, type ApproverPage } from './page/approver-page';

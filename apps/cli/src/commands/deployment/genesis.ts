@@ -147,8 +147,14 @@ function makeGenesis(options: GenesisOptions, session: Session): ExitCode {
 }
 
 /** Returns the files for the operator keys that the command generates. */
-function operatorFilesOf({ operators, operatorKeyOut }: GenesisOptions): readonly string[] {
-  if (operatorKeyOut !== undefined) return numberedKeyFiles(operatorKeyOut, operators ?? 1);
+function operatorFilesOf({
+  operator,
+  operators,
+  operatorThreshold = 1,
+  operatorKeyOut,
+}: GenesisOptions): readonly string[] {
+  const lacking = Math.max(1, operatorThreshold - operator.length);
+  if (operatorKeyOut !== undefined) return numberedKeyFiles(operatorKeyOut, operators ?? lacking);
   if (operators === undefined) return [];
   throw usageError('--operators generates private keys: specify the first file with --operator-key-out.');
 }

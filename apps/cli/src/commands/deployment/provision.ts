@@ -22,7 +22,11 @@ export function registerProvision(program: Command, session: Session): void {
       'Generate the keys, TLS certificates and broker permissions for a whole swarm, with one directory for each identity.',
     )
     .requiredOption('--out <dir>', 'output directory; existing files are kept')
-    .option('--nodes <n>', 'number of members, named node-0, node-1, ... (default: 4)', integer(1, 1024))
+    .option(
+      '--nodes <n>',
+      'number of members, named node-0, node-1, ... (default: 4, or as many as --f needs)',
+      integer(1, 1024),
+    )
     .option('--nats-server <name...>', 'host names of the NATS servers', names(hostName), DEFAULT_SERVERS)
     .option(
       '--nats-store <dir>',

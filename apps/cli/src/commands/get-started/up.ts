@@ -4,6 +4,7 @@ import {
   DEFAULT_GUARDS_PORT,
   DEFAULT_SWARM,
   GUARDS,
+  LOCAL_NODES_MAX,
   Supervisor,
   type SupervisorHost,
   type SupervisorOptions,
@@ -34,7 +35,7 @@ export function registerUp(program: Command, session: Session, system?: Supervis
     .description(
       'Start a swarm on this machine: a nats-server, the members and the guards, each as a separate process. Runs until Ctrl-C or `concordat down`, and keeps its data for the next start.',
     )
-    .option('--nodes <n>', 'number of members, when creating a new swarm (default: 4)', integer(1, 100))
+    .option('--nodes <n>', 'number of members, when creating a new swarm (default: 4)', integer(1, LOCAL_NODES_MAX))
     .option('--data <dir>', 'data directory, kept across runs (default: .concordat/<swarm>)')
     .option('--nats <url>', 'use this running NATS server instead of starting one', natsUrl)
     .addOption(
@@ -59,7 +60,10 @@ export function registerUp(program: Command, session: Session, system?: Supervis
     )
     .option('--no-guards', `do not start the services that monitor the members: ${GUARDS.join(', ')}`)
     .option('--no-restart', 'do not restart a member that exits (by default it is restarted after a second)')
-    .addHelpText('after', '\nThe members read their settings (PHASE_TIMEOUT_MS, LOG_LEVEL, ...) from the environment.')
+    .addHelpText(
+      'after',
+      '\nThe members read their settings (PHASE_TIMEOUT_MS, LOG_LEVEL, ...) from the environment.\nA new swarm also follows TOTAL_NODES, BYZANTINE_THRESHOLD, CONSENSUS_PROTOCOL and WEIGHTED_VOTING.',
+    )
     .action(session.action((options: UpOptions) => up(options, session, system)));
 }
 

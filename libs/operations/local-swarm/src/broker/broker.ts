@@ -37,7 +37,7 @@ export const addressesOf = (urls: string): URL[] =>
 export const withoutSecrets = (urls: string): string => urls.replace(/[^/@,]*@/g, '');
 
 const CONNECT_WAIT_MS = 3_000;
-const PREFERRED_PORT = 4222;
+export const PREFERRED_PORT = 4222;
 
 /** Uses a broker that is already running. Rejects with a CliError if the broker is unreachable. */
 export async function useBroker(

@@ -15,12 +15,15 @@ const THRESHOLD_PROTOCOL = 3;
 export const supportsThreshold = ({ protocolVersion = PROTOCOL_VERSION }: OperatorForm): boolean =>
   protocolVersion >= THRESHOLD_PROTOCOL;
 
+/** Returns the number of operator keys to generate. The default is the least number that the threshold allows. */
+export const operatorCountOf = (form: OperatorForm): number => form.operators ?? form.operatorThreshold ?? 1;
+
 /**
  * Returns the operator threshold of a new swarm with `count` operators. The default is a majority with `--operators`.
  * Without that option it is 1, as in the releases that had no threshold. Throws a CliError if the swarm cannot have the
  * requested threshold.
  */
-export function foundingThreshold(form: OperatorForm, count = form.operators ?? 1): number {
+export function foundingThreshold(form: OperatorForm, count = operatorCountOf(form)): number {
   const { operatorThreshold: threshold, operators, protocolVersion } = form;
   if (threshold === undefined)
     return operators !== undefined && supportsThreshold(form) ? Math.floor(count / 2) + 1 : 1;

@@ -14,9 +14,16 @@ import {
   usageError,
   writeGenesisFile,
 } from '@concordat/tooling';
+import { type FoundingSettings, foundingSettings } from './founding-settings';
 import { keepCopy, restoreGenesis } from './genesis-copy';
 import { tableGuardIn } from './guard-credentials';
-import { checkOperatorForm, foundingThreshold, supportsThreshold, type OperatorForm } from './operator-form';
+import {
+  checkOperatorForm,
+  foundingThreshold,
+  operatorCountOf,
+  supportsThreshold,
+  type OperatorForm,
+} from './operator-form';
 import { createOperatorKeys, publicKeyIn } from './operator-keys';
 import { checkForm, settingsOf, type SwarmForm } from './swarm-form';
 
@@ -44,8 +51,6 @@ export interface SwarmState {
   readonly repaired: readonly string[];
 }
 
-/** The default number of members of a new swarm. */
-const DEFAULT_NODES = 4;
 /** The default name of a new swarm. */
 export const DEFAULT_SWARM = 'local';
 
@@ -57,16 +62,19 @@ export function openSwarmState(options: {
   readonly folder: string;
   /** The swarm's name. Defaults to the name in an existing genesis, or to DEFAULT_SWARM. */
   readonly swarm: string | undefined;
-  /** The number of members. Defaults to the number in an existing genesis, or to DEFAULT_NODES. */
+  /** The number of members. Defaults to the number in an existing genesis, or to `defaultNodes`. */
   readonly nodes?: number;
   /** Protocol options. An omitted option takes its value from an existing genesis, or its default. */
   readonly form?: SwarmForm & OperatorForm;
+  /** The members' environment. A new swarm takes the values of omitted options from it. */
+  readonly env?: NodeJS.ProcessEnv;
 }): SwarmState {
-  const { folder, swarm, nodes, form = {} } = options;
+  const { folder, swarm, nodes, form = {}, env = {} } = options;
   const genesisFile = join(folder, 'genesis.json');
   const repaired = restoreGenesis(folder, genesisFile);
   const created = !existsSync(genesisFile);
-  if (created) createState(folder, genesisFile, { swarm: swarm ?? DEFAULT_SWARM, nodes: nodes ?? DEFAULT_NODES, form });
+  if (created)
+    createState(folder, genesisFile, swarm ?? DEFAULT_SWARM, { ...form, ...foundingSettings(nodes, form, env) });
   const genesis = readGenesisFile(genesisFile);
   keepCopy(genesisFile);
   const count = genesis.table.members.length;
@@ -116,13 +124,15 @@ const containsKey = (keyFile: string, publicKey: Uint8Array): boolean => {
 function createState(
   folder: string,
   genesisFile: string,
-  { swarm, nodes, form }: { readonly swarm: string; readonly nodes: number; readonly form: SwarmForm & OperatorForm },
+  swarm: string,
+  form: SwarmForm & OperatorForm & FoundingSettings,
 ): void {
+  const { nodes, f, weightedVoting } = form;
   const operatorThreshold = foundingThreshold(form);
   fileStep(`the directory ${folder} cannot be created`, () => mkdirSync(folder, { recursive: true, mode: 0o700 }));
-  const settings = settingsOf(form, nodes);
+  const settings = settingsOf(form, nodes, f);
   const members = createMemberKeys(folder, nodes, 'ed25519', needsBlsKeys(settings));
-  const operators = createOperatorKeys(folder, form.operators ?? 1, 'ed25519').map(({ publicKey }) => publicKey);
+  const operators = createOperatorKeys(folder, operatorCountOf(form), 'ed25519').map(({ publicKey }) => publicKey);
   // Guards in the member table keep working when the operators or their threshold change later.
   const guards = supportsThreshold(form)
     ? GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519'))
@@ -138,6 +148,8 @@ function createState(
       guards,
       scheme: 'ed25519',
       local: true,
+      f,
+      weightedVoting,
       predecessor: form.predecessor,
       ...settings,
     }),

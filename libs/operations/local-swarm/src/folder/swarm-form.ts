@@ -31,6 +31,9 @@ export const PROFILES = {
 /** The name of a profile in PROFILES. */
 type SwarmProfile = keyof typeof PROFILES;
 
+/** Returns the default number of members of a new swarm: four, or as many as it takes to tolerate `f` faults. */
+export const defaultNodes = (f = 1): number => Math.max(4, 3 * f + 1);
+
 /** Returns the member table settings for a swarm of `n` members with the given options. */
 export function settingsOf(
   form: SwarmForm,

@@ -13,7 +13,7 @@ import {
   type Lifetime,
   type Progress,
 } from '@concordat/tooling';
-import { useBroker, withoutSecrets, type Broker } from '../broker/broker';
+import { PREFERRED_PORT, useBroker, withoutSecrets, type Broker } from '../broker/broker';
 import { ControlServer } from '../control/control';
 import { attackFrom, LivePageHandler } from '../control/live-page-handler';
 import { removeAddresses, writeAddresses } from '../folder/address-file';
@@ -90,6 +90,7 @@ export class Supervisor {
       swarm,
       ...(nodes === undefined ? {} : { nodes }),
       form: this.options,
+      env: this.host.env,
     });
     this.control = await ControlServer.listen(folder);
     this.lifetime = this.system.lifetime();
@@ -131,7 +132,7 @@ export class Supervisor {
               output,
               signal,
               port: this.options.natsPort,
-              anyPort: false,
+              anyPort: httpPorts.includes(PREFERRED_PORT),
               storeDir: resolve(dirname(state.genesisFile), 'nats'),
             })
           : await useBroker(nats, this.host.brokerAccess());
