@@ -351,6 +351,16 @@ class Swarm:
         """Returns the status of the swarm, as reported by one member."""
         return cast(Status, self.call("get_cluster_status"))
 
+    def get_swarm_security_status(self) -> dict[str, Any]:
+        """Returns the swarm's security status, which a member fetches from the orchestrator. It is not verified.
+
+        Raises SwarmError with the code NO_ORCHESTRATOR if none responds, or FORBIDDEN for a restricted client.
+
+        Example:
+            level = swarm.get_swarm_security_status()["security"]["threat_level"]
+        """
+        return cast("dict[str, Any]", self.call("get_security_status", timeout=10))
+
     def why(self, proposal_id: str) -> Why:
         """Returns one member's explanation of why a proposal is not decided, and what would help."""
         return cast(Why, self.call("explain_proposal", proposal_id=proposal_id))

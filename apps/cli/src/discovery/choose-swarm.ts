@@ -32,14 +32,15 @@ function theOnly(swarms: readonly KnownSwarm[], known: readonly KnownSwarm[], wh
   );
 }
 
-/** Creates the error for a name that matches no swarm. */
-export function unknownSwarm(name: string, known: readonly KnownSwarm[]): CliError {
+/** Creates the error for a name that matches no swarm. `nodes` is the number of members that the user expects. */
+export function unknownSwarm(name: string, known: readonly KnownSwarm[], nodes?: number): CliError {
+  const size = nodes === undefined ? [] : ['--nodes', String(nodes)];
   const others = known.filter((swarm) => runs(swarm) || swarm.isHere);
   const choice = others.length === 0 ? '' : `choose ${listed(others, known)}, or `;
   return new CliError(
     EXIT.usage,
     'NO_SWARM',
-    `there is no swarm ${name}: ${choice}start it with \`${commandLine('up', '--swarm', name)}\`.`,
+    `there is no swarm ${name}: ${choice}start it with \`${commandLine('up', '--swarm', name, ...size)}\`.`,
   );
 }
 

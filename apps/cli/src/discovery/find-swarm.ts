@@ -18,6 +18,8 @@ const HEAD_BYTES = 64 * 1024;
 export interface SwarmQuery {
   /** The value of `--swarm`: a name or a directory. */
   readonly selector?: string | undefined;
+  /** The number of members that the command expects. */
+  readonly nodes?: number | undefined;
   readonly data?: string | undefined;
   readonly genesis?: string | undefined;
   /**
@@ -57,12 +59,16 @@ function headOf(file = ''): string {
   }
 }
 
-async function selected(selector: string, data: string | undefined, known: readonly KnownSwarm[]): Promise<KnownSwarm> {
+async function selected(
+  selector: string,
+  { data, nodes }: SwarmQuery,
+  known: readonly KnownSwarm[],
+): Promise<KnownSwarm> {
   const folder = data ?? (isId(selector) ? undefined : selector);
   const swarm = folder === undefined ? namedSwarm(known, selector) : await swarmIn(folder);
   if (swarm === undefined)
     throw folder === undefined
-      ? unknownSwarm(selector, known)
+      ? unknownSwarm(selector, known, nodes)
       : new CliError(EXIT.usage, 'NO_SWARM', `${folder} contains no swarm.`);
   if (data !== undefined && swarm.name !== selector && !isSamePath(swarm.folder, selector))
     throw usageError(`${data} contains swarm ${swarm.name}, not ${selector}.`);
@@ -131,7 +137,7 @@ export async function findSwarm(
   listens = isListening,
 ): Promise<KnownSwarm | undefined> {
   const { selector, data, genesis, addresses, main, file } = query;
-  if (selector !== undefined) return selected(selector, data, known);
+  if (selector !== undefined) return selected(selector, query, known);
   if (data !== undefined) return swarmIn(data);
   if (addresses.length > 0) return byAddresses(query, known);
   if (genesis !== undefined) return ownerOf(known, 'genesis', genesis);

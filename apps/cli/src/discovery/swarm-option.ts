@@ -63,6 +63,7 @@ function queryOf(command: Command, options: readonly PartOption[], session: Sess
   return {
     ...{ selector, data, addresses, file, main: file === undefined ? options[0]?.part : 'genesis' },
     genesis: valueOf(command, options, 'genesis'),
+    nodes: command.getOptionValue('totalNodes') as number | undefined,
     token: addresses.some(({ isMember }) => isMember) ? tokenOf(session) : undefined,
     needsFiles: options.some(({ part }) => !isService(part)),
   };

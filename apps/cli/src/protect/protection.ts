@@ -51,6 +51,9 @@ export interface ProtectOptions {
   readonly guardsPort?: number;
 }
 
+/** The default of `--node-id`. */
+export const DEFAULT_ORCHESTRATOR = 'orchestrator';
+
 const HOST = '127.0.0.1';
 const SAMPLE_EVERY_MS = 1_000;
 /** The maximum number of samples kept for the whole monitoring period. */
@@ -75,7 +78,9 @@ export class Protection {
     if (swarmId !== undefined && swarm !== swarmId)
       throw usageError(`${this.genesisFile} belongs to swarm ${swarm}, not ${swarmId}.`);
     if (totalNodes !== undefined && totalNodes !== table.members.length)
-      throw usageError(`--nodes is ${totalNodes}, but the swarm was created with ${table.members.length} members.`);
+      throw usageError(
+        `--nodes is ${totalNodes}, but the swarm was created with ${table.members.length} members: omit the option, or create a swarm with \`concordat up --swarm NAME --nodes ${totalNodes}\`.`,
+      );
   }
 
   async run(): Promise<ExitCode> {
@@ -87,6 +92,7 @@ export class Protection {
     try {
       const started = guards?.running.find(({ name }) => name === 'orchestrator');
       const orchestrator = await this.connectedOrchestrator(running ?? started?.url ?? '', started, lifetime.signal);
+      await this.warnOfOtherName(orchestrator);
       await this.raise(orchestrator);
       const startMs = performance.now();
       await this.watch(orchestrator, startMs, lifetime.signal);
@@ -163,6 +169,16 @@ export class Protection {
     if ((await wait.until(poll).catch(() => undefined)) !== undefined) return api;
     if (reason === undefined) throw noMemberReachable(this.genesis, `by the orchestrator at ${url}`);
     throw new CliError(EXIT.unreachable, 'NO_ORCHESTRATOR', `the orchestrator does not respond: ${reason}`);
+  }
+
+  private async warnOfOtherName(orchestrator: OrchestratorApi): Promise<void> {
+    const { nodeId } = this.options;
+    if (nodeId === DEFAULT_ORCHESTRATOR) return;
+    const { node_id: name } = await orchestrator.call('get_security_status');
+    if (name === nodeId) return;
+    this.session.output.warning(
+      `--node-id is ${nodeId}, but the swarm's orchestrator is named ${name}. The option names an orchestrator that this command starts: for that, start the swarm with --no-guards.`,
+    );
   }
 
   /**

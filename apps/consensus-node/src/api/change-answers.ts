@@ -85,8 +85,18 @@ export function connectionParams({ genesis, swarmId }: MemberPort, node: string)
   };
 }
 
+const MEMBERS_NAMED_MAX = 10;
+
+/** Extends the reason for a change that names a node without a vote. */
+function withMembers(reason: string, node: string, { table }: Committee): string {
+  if (reason !== `${node} is not a member`) return reason;
+  const names = table.members.map(({ nodeId }) => nodeId);
+  const listed = names.length > MEMBERS_NAMED_MAX ? [...names.slice(0, MEMBERS_NAMED_MAX), '...'] : names;
+  return `${reason}: use one of ${listed.join(', ')}, or first make it a voting member with \`concordat member join\``;
+}
+
 /** Converts a rejected membership change to an ApiError. */
-export function refusedChange({ refusal, reason }: RequestedChange): ApiError {
+export function refusedChange({ refusal, reason, nodeId }: RequestedChange, committee: Committee): ApiError {
   switch (refusal) {
     case 'unreadable':
       return malformedOperation(reason);
@@ -100,7 +110,7 @@ export function refusedChange({ refusal, reason }: RequestedChange): ApiError {
         [{ field: 'nonce', message: reason }],
       );
     default:
-      return new ApiError(409, 'CHANGE_REFUSED', reason);
+      return new ApiError(409, 'CHANGE_REFUSED', withMembers(reason, nodeId, committee));
   }
 }
 

@@ -80,6 +80,7 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
 
     ...evidenceHandlers(member),
     ask_validator: ({ kind }, { document }) => member.askValidator(kind, document),
+    get_security_status: () => member.askOrchestrator(),
 
     list_batch_certificates: (request) => logs.decisions(request),
     list_log_heads: () => logs.list(),

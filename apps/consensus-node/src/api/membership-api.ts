@@ -77,11 +77,14 @@ export class MembershipApi {
   private async order(kind: OperationKind, waitOptions: WaitOptions, call: Call): Promise<ExecutedChange | Pending> {
     const [body, header] = [call.document, call.header(SIGNATURE_HEADER)];
     const approver = call.http && this.operator?.for(call.http.request);
-    if (approver === undefined || header !== undefined)
+    if (approver === undefined || header !== undefined) {
+      // An unsigned request fails in any case. Its error must be about the signature, and not about a missing nonce.
+      const numbered = header === undefined && isRecord(body) ? { nonce: 1, ...body } : body;
       return this.ask(
-        requestOf(kind, body, () => approvalsOf(header)),
+        requestOf(kind, numbered, () => approvalsOf(header)),
         waitOptions,
       );
+    }
     const approvals = (operation: Operation): Approval[] => [approver.approve(this.member.swarmId, operation)];
     let used: number | undefined;
     for (let triesLeft = NONCE_TRIES; ; triesLeft--) {
@@ -111,7 +114,7 @@ export class MembershipApi {
     if (executed === undefined) return pending;
     const change = changeIn(executed, requestIndex);
     if (change === undefined) return pending;
-    if (!change.accepted) throw refusedChange(change);
+    if (!change.accepted) throw refusedChange(change, this.member.committee);
     const begun = waitOptions.wait === 'epoch' && (await this.member.epochBegun(change.epoch, untilMs));
     const status = begun || this.member.committee.epoch >= change.epoch ? 'effective' : 'accepted';
     return { proposalId, sequence: executed.block.sequence, change, status };
@@ -132,7 +135,9 @@ const NONCE_TRIES = 3;
  */
 function approvalsOf(header: string | undefined): Approval[] {
   if (header === undefined || header.trim() === '')
-    throw unauthorised(`the header ${SIGNATURE_HEADER} is missing: an operator or a quorum of members must sign`);
+    throw unauthorised(
+      `the header ${SIGNATURE_HEADER} is missing: an operator or a quorum of members must sign. The commands of \`concordat member\` sign and send a change`,
+    );
   const approvals = parseApprovalsText(header);
   if (isRefusal(approvals)) throw invalidFields([{ field: SIGNATURE_HEADER, message: approvals.refused }]);
   return approvals;

@@ -294,7 +294,7 @@ describe('the membership REST API', () => {
       () => ask({ kind: 'leave', nonce: 1, node_id: 'x' }),
       409,
       'CHANGE_REFUSED',
-      /^x is not a member$/,
+      /^x is not a member: use one of n0, n1, n2, n3, or/,
     ],
     [
       'a removal that needs a lower f but does not specify it',

@@ -9,6 +9,15 @@ import { ordered } from './proposed';
 export const isObserver = (body: unknown, header: string | undefined): boolean =>
   header === undefined && observerBody.safeParse(body).success;
 
+/** Explains how an observer gets a vote. */
+function nextStep({ genesis }: MemberPort, node: string): string {
+  const steps =
+    genesis.local === true
+      ? `run \`concordat member add-node --node-id ${node} --detach --swarm ${genesis.swarm}\` on this machine`
+      : `create its key and broker credentials, start it with connection_params, and let the operators run \`concordat member join --node-id ${node} --key FILE\``;
+  return `${node} is an observer and has no vote, because the request had no key. To make it a voting member, ${steps}.`;
+}
+
 /**
  * Records an observer in the log, as a decision of category `configuration`. An observer has no vote and is not added
  * to the member table. Therefore any caller with permission to propose may register one.
@@ -30,6 +39,7 @@ export async function registerObserver(
     status: 'observer',
     proposal_id: proposalId,
     node_id: node,
+    next_step: nextStep(member, node),
     ...clusterFields(member.committee),
     connection_params: connectionParams(member, node),
   };

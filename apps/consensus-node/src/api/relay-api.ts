@@ -55,7 +55,11 @@ export class RelayApi {
   /** Relays a member's PREPARE or COMMIT, or its HotStuff vote for a block. */
   vote(body: unknown): AnswerOf<'relay_vote'> {
     if (!hasText(body, 'signature'))
-      throw new ApiError(401, 'VOTE_UNSIGNED', 'signature is missing: a consensus vote must be signed by a member');
+      throw new ApiError(
+        401,
+        'VOTE_UNSIGNED',
+        'signature is missing: a consensus vote must be signed by a member, and members vote by themselves. To have a value decided, propose it. To let agents vote, open a ballot (POST /api/v1/ballots)',
+      );
     const { voter, phase, epoch, view, sequence, digest, signature, share } = parsed(voteBody, body);
     const { committee } = this.member;
     const sender = committee.indexOf(voter);
@@ -79,7 +83,7 @@ export class RelayApi {
       throw new ApiError(
         401,
         'VIEW_CHANGE_UNSIGNED',
-        'message is missing: a view change requires a message signed by a member',
+        'message is missing: a view change requires a message signed by a member. To replace the leader, run `concordat guard override view-change`',
       );
     this.relay(parsed(viewChangeBody, body).message, VIEW_CHANGES);
     return { status: 'relayed' };

@@ -296,6 +296,7 @@ describe('the REST interface', () => {
       fast_path_share: 0.75,
       memory: { limit_bytes: 2 ** 33, state_bytes_max: 2560 * 2 ** 20 },
       ticket_room: null,
+      observers: [],
       disk: {
         accepts_writes: true,
         bytes_per_day: 2000,

@@ -133,8 +133,8 @@ export function clusterStatusAnswer(member: MemberPort, reader: ReaderId): Clust
       limit_bytes: member.memory.bytes,
       state_bytes_max: stateBytesMax(member.memory, member.shared.view.idempotencyBytes),
     },
-    // The forecast names a client, and shows its use.
-    ...(reader === undefined && { ticket_room: member.quotas.room ?? null }),
+    // The forecast names a client and shows its use, and the observers are values that others have proposed.
+    ...(reader === undefined && { ticket_room: member.quotas.room ?? null, observers: member.observers.all }),
     oldest_waiting: member.lookup.oldestWaiting() ?? null,
   };
 }

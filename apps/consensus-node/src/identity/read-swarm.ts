@@ -41,7 +41,8 @@ export function readSwarm({ settings }: LoadedSettings): ReadSwarm {
   if (genesis === undefined || NODE_ID === undefined) return { genesis, identity: undefined, problems };
   const member = genesis.table.members.find(({ nodeId }) => nodeId === NODE_ID);
   if (member === undefined && JOIN !== true) {
-    const message = `is not a member in the genesis: ${NODE_ID}; a node that joined later needs JOIN=true`;
+    const first = genesis.table.members[0]?.nodeId ?? '';
+    const message = `is not a member in the genesis: ${NODE_ID}; use a name that it lists, such as ${first}, or JOIN=true for a node that joined later`;
     problems.push({ key: 'NODE_ID', message });
     return { genesis, identity: undefined, problems };
   }

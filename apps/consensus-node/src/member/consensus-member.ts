@@ -39,6 +39,7 @@ import { MemberEvents } from '../events/member-events';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { MemberLoad } from '../load/member-load';
 import { PeerBus } from '../peers/peer-bus';
+import { type AskOrchestrator, askOrchestrator } from '../requests/ask-orchestrator';
 import { type AskValidator, askValidator } from '../requests/ask-validator';
 import { createOrder } from '../requests/order-request';
 import { askAttester } from '../state/attesters';
@@ -63,6 +64,7 @@ import { type SnapshotBase, withInitialState } from './initial-state';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
 import { BusNetwork, checkBroker, createRelay, packerOf } from './network-port';
 import { processMemory } from './memory-budget';
+import { ObserverList } from './observer-list';
 import { QuotaWatch } from './quota-watch';
 import { sampleMetrics } from './sample-metrics';
 import { readableDecisions, recoverFolder, StoredDecisions, storedPages, storedVotes } from './storage-ports';
@@ -93,6 +95,8 @@ export class ConsensusMember implements MemberPort {
   readonly expectedMs: number;
   readonly swarmKeys: SwarmKeys;
   readonly askValidator: AskValidator;
+  readonly askOrchestrator: AskOrchestrator;
+  readonly observers: ObserverList;
   readonly ballots: MemberBallots;
   readonly shared: MemberState;
   readonly load: MemberLoad;
@@ -229,6 +233,9 @@ export class ConsensusMember implements MemberPort {
     this.confirmations = new EpochConfirmations(this, askToConfirm(this.peerBus, genesis.swarm));
     this.clientSweeper = buildSweeper(this, order, (time) => this.host.runtime.replica.expiredClients(time));
     this.askValidator = askValidator(bus, genesis.swarm);
+    this.askOrchestrator = askOrchestrator(bus, genesis.swarm);
+    const { DATA_DIR: dataDir } = settings.local;
+    this.observers = new ObserverList({ dataDir, committee: () => this.committee, monotonicMs, logger });
     this.control = new Control({ identity, settings, logger, member: this, host: () => this.host });
     this.events = new MemberEvents({ identity, committee: () => this.committee, clock: systemClock, bus });
     this.live = this.events.live;
@@ -280,6 +287,7 @@ export class ConsensusMember implements MemberPort {
   static async open(options: MemberOptions): Promise<ConsensusMember> {
     const { identity, folder, bus } = options;
     const { genesis, keys } = identity;
+    for (const warning of options.settings.warnings) options.logger.warn({}, warning);
     const recovered = await recoverFolder(folder, {
       genesis: genesis.table,
       memberIndexOf: (each) => memberIndexOf(each, keys),
@@ -343,6 +351,7 @@ export class ConsensusMember implements MemberPort {
     this.shared.stop();
     await new Promise<void>((resolve) => this.host.stop(resolve));
     this.events.flush();
+    this.observers.save();
     this.proposals.close();
     this.epochWaiters.close();
     await this.disk.stop();
@@ -442,6 +451,7 @@ export class ConsensusMember implements MemberPort {
     this.shared.look();
     this.clientSweeper.check();
     this.clocks.look();
+    this.observers.saveIfDue();
     this.load.utilization.sample();
     void this.disk.check();
     this.proposals.sweep(this.monotonicMs(), this.now());
@@ -490,6 +500,7 @@ export class ConsensusMember implements MemberPort {
     for (const envelope of dropped) this.gateway.onDropped(envelope);
     this.epochWaiters.look(this.monotonicMs(), (awaited) => awaited <= epoch);
     this.events.onEpoch(this.committee);
+    this.observers.onEpochBegan();
     const fields = { epoch, from: baseSequence + 1, members: members.map(({ nodeId }) => nodeId), f };
     this.options.logger.info({ ...fields, took_ms: this.epochStopwatch.stop() }, 'a new epoch began');
   }
@@ -519,6 +530,7 @@ export class ConsensusMember implements MemberPort {
       ...{ nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals, bus, metrics, logger, onHalted },
       fastPath: this.fastPath,
       shared: this.shared,
+      observers: this.observers,
       onProgress: () => this.reads.signer.onProgress(),
       swarm: this.genesis.swarm,
       engine: this.genesis.table.engine,

@@ -39,6 +39,7 @@ import { type RetentionLimits } from '../disk/retention-limits';
 import { type TicketForecast } from '@concordat/shared-state';
 import { type MemoryBounds } from './memory-budget';
 import { type SwarmIdentity } from '../identity/read-swarm';
+import { type AskOrchestrator } from '../requests/ask-orchestrator';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
 import { type MemberState } from '../state/member-state';
@@ -50,6 +51,7 @@ import { type MemberLogger } from '../telemetry/member-log';
 import { type ProposalTraces } from '../telemetry/proposal-traces';
 import { type ExecutionHalt } from './execution-halt';
 import { type SnapshotBase } from './initial-state';
+import { type ObserverList } from './observer-list';
 
 /** The forecast for the bytes of a client, a party or the pool. `holder` is null if the limit of the state applies. */
 export interface TicketRoom extends TicketForecast {
@@ -154,6 +156,10 @@ export interface MemberPort {
   readonly swarmKeys: Pick<SwarmKeys, 'progress' | 'publicShares' | 'partOf' | 'sign' | 'checkpoints'>;
   /** Forwards a message, certificate or piece of evidence to a validator. */
   readonly askValidator: AskValidator;
+  /** Forwards a request for the security status to an orchestrator. */
+  readonly askOrchestrator: AskOrchestrator;
+  /** The nodes that have registered as observers. */
+  readonly observers: Pick<ObserverList, 'all'>;
   /** This member's work on ballots. */
   readonly ballots: Pick<MemberBallots, 'log' | 'keyed' | 'hasRoomForVote' | 'verify' | 'count' | 'countOf' | 'ended'>;
   /** This member's access to the shared state: keys, leases, locks and tickets. */

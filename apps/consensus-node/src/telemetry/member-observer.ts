@@ -39,6 +39,7 @@ export interface ObserverOptions {
   readonly phases: PhaseClock;
   readonly fastPath: FastPathShare;
   readonly shared: { onExecuted(block: CommittedBlock): void };
+  readonly observers: { onExecuted(block: CommittedBlock): void };
   readonly timeOrigin: Pick<LogTimeOrigin, 'onExecuted'>;
   readonly clocks: Pick<ClockWatch, 'onDecided' | 'onRefusedTime'>;
   /** Records traces of proposals. Undefined if tracing is disabled. */
@@ -107,6 +108,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
       if (isAboutBallots(block)) options.onBallots();
       totals().onCommitted(block);
       options.shared.onExecuted(block);
+      options.observers.onExecuted(block);
       options.onProgress();
       options.gateway().onCommitted(block);
       proposals.onCommitted(block, durationsMs);

@@ -27,6 +27,7 @@ import {
   noOutcomes,
   OUTCOMES,
 } from '@concordat/protocol';
+import { BusRequestError } from '@concordat/nats';
 import { type DecisionRecord } from '@concordat/records';
 import { type DecisionsView, Gateway, ProposalLookup, Proposals, type SwarmView, viewSwarm } from '@concordat/gateway';
 import { type DecisionStatistics } from '@concordat/storage';
@@ -37,6 +38,7 @@ import { MemberLoad } from '../load/member-load';
 import { checkDiskOf } from '../member/build-disk';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
+import { askOrchestrator } from '../requests/ask-orchestrator';
 import { EpochConfirmations } from '../state/epoch-confirmations';
 import { FakeReaders } from './fake-readers';
 import { FakeSharing } from './fake-sharing';
@@ -259,6 +261,11 @@ export class FakeMember implements MemberPort {
   /** A fake validator that reports everything as valid and echoes the request. */
   readonly askValidator: MemberPort['askValidator'] = (kind, question) =>
     Promise.resolve({ verdict: 'valid', kind, reason: '', confidence: 1, details: { question } });
+  readonly askOrchestrator = askOrchestrator(
+    { request: () => Promise.reject(new BusRequestError('no_responders', 'nobody')) },
+    'fake',
+  );
+  observers: MemberPort['observers'] = { all: [] };
   swarmKeys: MemberPort['swarmKeys'] = {
     progress: undefined,
     publicShares: undefined,

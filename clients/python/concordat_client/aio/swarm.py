@@ -127,6 +127,7 @@ class AsyncSwarm:
     decision = awaitable(Swarm.decision)
     watch = iterable(Swarm.watch)
     status = awaitable(Swarm.status)
+    get_swarm_security_status = awaitable(Swarm.get_swarm_security_status)
     why = awaitable(Swarm.why)
     call = awaitable(Swarm.call)
     ask = awaitable(Swarm.ask)

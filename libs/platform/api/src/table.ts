@@ -12,7 +12,7 @@ import { MEMBERS } from './operations/members';
 import { PAGE } from './operations/page';
 import { GUARD, PROCESS } from './operations/process';
 import { PROPOSALS } from './operations/proposals';
-import { PROTECTION, THREATS } from './operations/protection';
+import { PROTECTION, SECURITY_STATUS, THREATS } from './operations/protection';
 import { SNAPSHOTS } from './operations/snapshots';
 import { STATE } from './operations/state';
 import { EPOCH_CONFIRMATION, EPOCHS, SWARM } from './operations/swarm';
@@ -44,6 +44,7 @@ export const OPERATIONS = {
   ...WITNESSES,
   ...LOG,
   ...THREATS,
+  ...SECURITY_STATUS,
   ...PROTECTION,
   ...DEMO,
   ...GUARD,

@@ -96,3 +96,4 @@ export {
 } from './actions/ticket-states';
 export { MOVE_STATE, writableStore } from './approvals/default-files';
 export { unlessAborted } from './swarm/waiting';
+export { noOrchestrator } from './protection/security-status';

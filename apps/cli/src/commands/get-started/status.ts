@@ -30,7 +30,7 @@ function describeEpoch({ epoch, next_epoch: next }: AnswerOf<'get_cluster_status
 
 function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
   const links = status.connectivity.links_down;
-  const room = status.ticket_room;
+  const { ticket_room: room, observers = [] } = status;
   const idle = status.node_statuses.flatMap(({ node_id: node, not_voting_because: why }) =>
     typeof why === 'string' ? [`${node}: ${why}`] : [],
   );
@@ -46,6 +46,7 @@ function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
     ['view changes', status.view_changes_count],
     ['proven Byzantine', status.byzantine_nodes],
     ['not voting', idle.length === 0 ? undefined : idle],
+    ['observers', observers.length === 0 ? undefined : observers.map(({ node_id: node }) => node)],
     ['links down', links.length === 0 ? undefined : links.map(({ from, to }) => `${from} to ${to}`)],
     ...(status.disk === undefined ? [] : diskFields(status.disk)),
     ...(room ? roomFields(room.holder, room) : []),

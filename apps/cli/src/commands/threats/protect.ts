@@ -5,7 +5,7 @@ import { folderOption, PartOption } from '../../discovery/parts';
 import { orDuration } from '../../arguments/duration';
 import { integer, subjectToken } from '../../arguments/options';
 import { RenamedOption } from '../../arguments/renamed-option';
-import { Protection, type ProtectOptions } from '../../protect/protection';
+import { DEFAULT_ORCHESTRATOR, Protection, type ProtectOptions } from '../../protect/protection';
 import { type Session } from '../../session';
 
 /** Registers `concordat guard protect`, which runs guards next to a running swarm and reports what they observed. */
@@ -16,7 +16,7 @@ export function registerProtect(program: Command, session: Session): void {
       'Run the guards (monitoring services) next to a running swarm, and write a security report when they stop.',
     )
     .addOption(new Option('--swarm-id <name>', 'the same as --swarm').argParser(subjectToken).hideHelp())
-    .option('--node-id <id>', 'name of the orchestrator that this command starts', subjectToken, 'orchestrator')
+    .option('--node-id <id>', 'name of the orchestrator that this command starts', subjectToken, DEFAULT_ORCHESTRATOR)
     .addOption(
       new RenamedOption('--nodes <n>', 'expected number of members', { was: '--total-nodes <n>' }).argParser(
         integer(1, 1_024),

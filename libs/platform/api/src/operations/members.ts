@@ -1,6 +1,6 @@
 import { CAPABILITIES_MAX, PROTOCOL_MAX, REASON_LENGTH_MAX } from '@concordat/protocol';
 import { z } from 'zod';
-import { base64url, digest, named, ratio, specified, text, texts, whole, yesNo } from '../answer-fields';
+import { added, base64url, digest, named, ratio, specified, text, texts, whole, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { fields, id, jsonObject, timeout } from '../request-fields';
@@ -49,7 +49,12 @@ const connection = z.object({
   genesis: specified('2.3'),
 });
 const joined = changed.extend({ connection_params: connection });
-const observing = pending.extend({ ...cluster, status: z.literal('observer'), connection_params: connection });
+const observing = pending.extend({
+  ...cluster,
+  status: z.literal('observer'),
+  next_step: added('0.6.0', text, 'How the observer becomes a voting member.'),
+  connection_params: connection,
+});
 const scored = decided.extend({
   new_reputation: ratio,
   is_byzantine: yesNo.describe('Whether the responding member has evidence against `node_id`.'),

@@ -7,7 +7,7 @@ import { fields, id, integer } from '../request-fields';
 import { CHANGES } from './changes';
 import { LOG, WITNESSES } from './log';
 import { PROPOSALS } from './proposals';
-import { PROTECTION, THREATS } from './protection';
+import { SECURITY_STATUS, THREATS } from './protection';
 import { STATE } from './state';
 import { entry, key, prefix, revision } from './state-fields';
 import { SWARM } from './swarm';
@@ -80,7 +80,7 @@ export const PAGE = topic('The live page', ['page'], {
       elsewhere: texts,
       status: SWARM.get_cluster_status.answer.nullable(),
       decisions: z.object({ total_decisions, avg_duration_ms, recent: z.array(listed) }).nullable(),
-      protection: PROTECTION.get_security_status.answer.nullable(),
+      protection: SECURITY_STATUS.get_security_status.answer.nullable(),
       threats: THREATS.list_threats.answer.nullable(),
       log: LOG.get_log_status.answer.nullable(),
       log_heads: WITNESSES.list_log_heads.answer.nullable(),

@@ -102,17 +102,21 @@ const securityStatus = z.object({
   recommendations: texts,
 });
 
-export const PROTECTION = topic('Protection', ['orchestrator'], {
+export const SECURITY_STATUS = topic('Protection', ['orchestrator', 'member'], {
   get_security_status: {
     summary:
-      'Returns the security status of the swarm. A field is null if the service that provides it does not respond.',
+      'Returns the security status of the swarm. A field is null if the service that provides it does not respond. A member forwards the call.',
     since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/protection',
     ignoresQuery: true,
     verb: 'protection.status',
     answer: named('SecurityStatus', securityStatus),
+    errors: ['NO_ORCHESTRATOR'],
   },
+});
+
+export const PROTECTION = topic('Protection', ['orchestrator'], {
   list_security_events: {
     summary: 'Lists the threats and countermeasures of the last 24 hours, newest first.',
     since: '0.1.0',

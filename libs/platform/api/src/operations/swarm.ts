@@ -164,6 +164,11 @@ const clusterStatus = z.object({
     one_way: links.describe('The links in `links_down` whose opposite direction works.'),
   }),
   node_statuses: z.array(nodeStatus),
+  observers: added(
+    '0.6.0',
+    z.array(z.object({ node_id: text, capabilities: texts, proposal_id: text })),
+    'The 32 nodes that last joined without a key. They have no vote, and no other field counts them. Absent for a restricted client.',
+  ),
   current_leader: text,
   view_changes_count: whole.describe(
     'The number of view changes in this epoch. With HotStuff, the number of views without a block.',

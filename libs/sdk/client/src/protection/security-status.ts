@@ -1,5 +1,5 @@
 import type { AnswerOf } from '@concordat/api';
-import type { Ask } from '../ask-members';
+import { type Ask, RefusedRequest } from '../ask-members';
 
 /**
  * The security status of a swarm, as its guards report it. A field is null if the guard that provides it is
@@ -11,6 +11,24 @@ export type SecurityEvent = AnswerOf<'list_security_events'>['events'][number];
 /** The level of the most severe current threat, or `none`. */
 export type SwarmThreatLevel = SecurityEvent['level'];
 
-/** Fetches the swarm's security status from the orchestrator. Rejects if no orchestrator responds. */
-export const getSwarmSecurityStatus = async (ask: Ask): Promise<SwarmSecurityStatus> =>
-  (await ask('protection.status')) as SwarmSecurityStatus;
+/** Returns the error for a request that no orchestrator has answered. */
+export const noOrchestrator = (why: string): RefusedRequest =>
+  new RefusedRequest(
+    503,
+    'NO_ORCHESTRATOR',
+    `no orchestrator responds (${why}): start one for this swarm with \`concordat run orchestrator\`, or read its log`,
+  );
+
+/**
+ * Fetches the swarm's security status from the orchestrator, with a connected client or with the result of
+ * `askMembers`. Rejects if no orchestrator responds.
+ */
+export async function getSwarmSecurityStatus(
+  source: Ask | { getSwarmSecurityStatus(): Promise<SwarmSecurityStatus> },
+): Promise<SwarmSecurityStatus> {
+  if (typeof source === 'function') return (await source('protection.status')) as SwarmSecurityStatus;
+  // A JavaScript caller can pass anything.
+  if (typeof (source as Partial<typeof source> | undefined)?.getSwarmSecurityStatus !== 'function')
+    throw new TypeError('getSwarmSecurityStatus needs a client: call `(await connect()).getSwarmSecurityStatus()`');
+  return source.getSwarmSecurityStatus();
+}

@@ -12,6 +12,7 @@ import type { AppModule, SwarmApp, UntypedModule } from '../apps/types';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
 import type { EpochPin } from '../epochs/epoch-pin';
+import { noOrchestrator, type SwarmSecurityStatus } from '../protection/security-status';
 import { callLimitsOf } from '../state/channel';
 import type { SwarmState } from '../state/swarm-state';
 import type { CallOptions } from '../state/types';
@@ -24,7 +25,15 @@ import { SwarmBallots } from './ballots';
 import { parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
 import { Envelopes, type Placed } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
-import { isTemporary, isUndecided, NotDecidedError, SwarmError, UnprovenError } from './errors';
+import {
+  isTemporary,
+  isUndecided,
+  NotDecidedError,
+  NotSentError,
+  SwarmError,
+  UnprovenError,
+  UnreachableError,
+} from './errors';
 import { followBatches, followEvents, untilAny, type WatchedBatch } from './following';
 import {
   type AskingOptions,
@@ -100,6 +109,8 @@ export interface SwarmClientParts {
 }
 
 const ANSWER_MS = 5_000;
+/** The first member gets half of this time, and waits up to 4 s for the orchestrator. */
+const SECURITY_STATUS_MS = 10_000;
 /** The pause before a lagging member is queried again. */
 const BEHIND_MS = 10;
 /** The minimum number of recent proposal ids that a client remembers as decided. */
@@ -313,6 +324,26 @@ export class SwarmClient extends Closable {
   /** Fetches the status of the swarm, as reported by one member. */
   status(options: Pick<ProposeOptions, 'signal'> = {}): Promise<AnswerOf<'get_cluster_status'> & AnyFields> {
     return this.call('get_cluster_status', {}, options);
+  }
+
+  /**
+   * Fetches the swarm's security status from the orchestrator. The response is not verified.
+   *
+   * @throws A `RefusedRequest` with the code `NO_ORCHESTRATOR` if no orchestrator responds, or `FORBIDDEN` for a
+   * restricted client.
+   * @example
+   * ```ts
+   * const { security, consensus } = await swarm.getSwarmSecurityStatus();
+   * ```
+   */
+  async getSwarmSecurityStatus({ signal }: Pick<ProposeOptions, 'signal'> = {}): Promise<SwarmSecurityStatus> {
+    try {
+      return await this.call('get_security_status', {}, { signal, timeoutMs: SECURITY_STATUS_MS });
+    } catch (thrown) {
+      // Over HTTP, a member forwards the request and reports this error itself.
+      const isUnanswered = thrown instanceof UnreachableError && !(thrown instanceof NotSentError);
+      throw isUnanswered && this.parts.link.isHttp !== true ? noOrchestrator(thrown.message) : thrown;
+    }
   }
 
   /** Fetches one member's explanation of why a proposal is not decided, and what would help. */
