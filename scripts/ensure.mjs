@@ -318,11 +318,11 @@ export function ensureSpin() {
   throw new SetupError('Spin was not found: install it (https://spinroot.com) so that it is on the PATH.');
 }
 
-const PYTHON_PACKAGES = ['httpx', 'websockets'];
+const PYTHON_PACKAGES = ['websockets'];
 const PYTHON = join(TOOLS, 'python');
 
 /**
- * Returns a Python that has httpx and websockets: the one on the PATH, or the distribution's Python with packages
+ * Returns a Python that has websockets: the one on the PATH, or the distribution's Python with packages
  * unpacked into this repository. `path` is the value for PYTHONPATH. Throws a SetupError if none is available.
  *
  * @returns {{ command: string, path: string }}

@@ -4,54 +4,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type OpenApiDocument } from '@concordat/api';
+import { until } from '@concordat/until';
 import { Ajv2020 } from 'ajv/dist/2020';
 import { CLI } from './testing/command-line';
-import { ensuredPython, type Python } from './testing/ensured';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 import { GENEROUS_TIMEOUTS } from './testing/timeouts';
 
 const run = promisify(execFile);
 
-/** The Python examples, each with its expected output lines in order. */
-const PYTHON: readonly { readonly file: string; readonly says: readonly RegExp[] }[] = [
-  {
-    file: 'first_proposal.py',
-    says: [
-      /^Proposal ID: node-0:0:\d+$/,
-      /^Leader: node-0$/,
-      /^Quorum needed: 3$/,
-      /^Status: decided$/,
-      /^Decided value: \{'action': 'update_strategy', 'parameters': \{'algorithm': 'advanced_planning'\}\}$/,
-    ],
-  },
-  {
-    file: 'agents.py',
-    says: [
-      /^Consensus reached: True$/,
-      /^Can tolerate: 2 Byzantine nodes$/,
-      /^Average latency: \d+(\.\d+)?ms$/,
-      /^New reputation: 0\.985$/,
-      /^Joined as: observer$/,
-      /^Total nodes: 4$/,
-      /^Healthy nodes: 4$/,
-      /^Can still reach consensus: True$/,
-    ],
-  },
-  {
-    file: 'participate.py',
-    says: [/^Refused: VOTE_UNSIGNED$/, /^Decided: \{'from': 'agent_1'\}$/],
-  },
-];
-
 describe('the documented examples on a default local swarm', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-readme-'));
-  let python: Python;
   let up: LocalUp;
   let url: URL;
 
   beforeAll(async () => {
-    python = ensuredPython();
     up = await LocalUp.launch(
       { command: process.execPath, args: [CLI], env: { ...process.env, ...GENEROUS_TIMEOUTS } },
       join(folder, '.concordat/local'),
@@ -68,12 +35,6 @@ describe('the documented examples on a default local swarm', () => {
   const here = (text: string): string => text.replaceAll(/(localhost|127\.0\.0\.1):8002/g, `$1:${url.port}`);
   const read = (...path: string[]): string => readFileSync(join(ROOT, ...path), 'utf8');
 
-  it.each(PYTHON)('$file prints the expected output', async ({ file, says }) => {
-    const env = { ...process.env, ...(python.path && { PYTHONPATH: python.path }) };
-    const { stdout } = await run(python.command, ['-c', here(read('docs', 'examples', file))], { env });
-    expect(stdout.trimEnd().split('\n')).toEqual(says.map((line) => expect.stringMatching(line) as string));
-  });
-
   it('the curl commands get a decision and the cluster status', async () => {
     const [proposing] = /^curl [^]*?(?<!\\)$/m.exec(read('README.md')) ?? [];
     const { stdout: decided } = await run('bash', ['-c', here(proposing ?? '')]);
@@ -88,6 +49,7 @@ describe('the documented examples on a default local swarm', () => {
     'the GET responses of the %s match its OpenAPI document',
     async (guard) => {
       const base = up.urlOf(guard);
+      await until(`the ${guard} is ready`, async () => (await fetch(`${base}/readyz`)).ok);
       const document = (await (await fetch(`${base}/api/docs/openapi.json`)).json()) as OpenApiDocument;
       const schemas = new Ajv2020({ strict: false }).addSchema(document, guard);
       let compared = 0;

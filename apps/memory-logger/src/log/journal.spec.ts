@@ -30,7 +30,7 @@ describe("the audit log's buffered writer", () => {
   }
 
   it.each([
-    ['flushes after ten entries', 10, false, 0, [false]],
+    ['B6: flushes after ten entries', 10, false, 0, [false]],
     ['flushes after one second', 1, false, 1_000, [false]],
     ['does not flush nine entries within the first second', 9, false, 999, []],
     ['flushes a critical entry immediately', 1, true, 0, [true]],

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import { DAY_MS } from '@concordat/protocol';
+import { readSettings } from '@concordat/service';
 import { ClassicLevel } from 'classic-level';
-import { FIRST_DAY, SETTINGS, TicketLog, verified } from '../testing/ticket-log';
+import { DEFAULTS, SCHEMAS } from '../config';
+import { FIRST_DAY, IDENTITY, SETTINGS, TicketLog, verified } from '../testing/ticket-log';
 import { retentionBounds } from './retention-bounds';
 import { RetentionClock } from './retention-clock';
 
@@ -27,6 +29,31 @@ it('a new log keeps finished tickets and changes for 400 days, and then reports 
   expect(await archived()).toEqual([]);
   expect(verified(await log.list())).toMatchObject({ count: 0, gaps: DELETED });
   expect(verified(await log.list({ since: FIRST_DAY + DAY_MS })).gaps).toEqual([]);
+});
+
+it('B7: by default, a routine entry is kept for seven days, and a critical entry longer', async () => {
+  const { settings: defaults } = readSettings(SCHEMAS, DEFAULTS, {});
+  const decision = {
+    kind: 'decision',
+    epoch: 0,
+    sequence: 1,
+    view: 0,
+    batch: IDENTITY.swarmId,
+    time: log.now,
+  } as const;
+  const routine = log.files.durableSize;
+  log.files.append(decision, log.now, false);
+  log.files.append(
+    { kind: 'proof', proof: IDENTITY.swarmId, member: 'n1', fault: 'equivocation', epoch: 0 },
+    log.now,
+    true,
+  );
+  await log.files.flush();
+  await log.pruneOnDay(6, defaults);
+  expect([log.files.chain.tree.base.size, await archived()]).toEqual([0, []]);
+  await log.pruneOnDay(8, defaults);
+  expect(log.files.chain.tree.base.size).toBeGreaterThan(routine);
+  expect(await archived()).toEqual([0, 1, routine + 1]);
 });
 
 it('a log reports the deletion of tickets that never reached the archive', async () => {

@@ -14,6 +14,7 @@ const END = '(?![\\w/-]|\\.\\w)';
 const ALLOWED = [
   /^(CHANGELOG\.md|apps\/cli\/.*\/(reference|party-clients)\.ts): party grant$/,
   /^apps\/cli\/.*: --swarm-id$/,
+  /^docs\/specification-examples\.md: --(swarm-id|total-nodes|monitor-duration|output-report)$/,
 ];
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
