@@ -287,7 +287,7 @@ export class ConsensusMember implements MemberPort {
   static async open(options: MemberOptions): Promise<ConsensusMember> {
     const { identity, folder, bus } = options;
     const { genesis, keys } = identity;
-    for (const warning of options.settings.warnings) options.logger.warn({}, warning);
+    for (const detail of options.settings.warnings) options.logger.warn({ detail }, 'the genesis caps a setting');
     const recovered = await recoverFolder(folder, {
       genesis: genesis.table,
       memberIndexOf: (each) => memberIndexOf(each, keys),

@@ -55,7 +55,8 @@ export class ObserverList {
     try {
       this.observers = stored.parse(JSON.parse(readFileSync(this.path, 'utf8'))).slice(-OBSERVERS_MAX);
     } catch (error) {
-      if (!isMissing(error)) options.logger.warn({ err: error }, `${FILE} cannot be read: observers must join again`);
+      if (!isMissing(error))
+        options.logger.warn({ err: error }, 'the list of observers cannot be read: they must join again');
     }
   }
 
@@ -97,7 +98,10 @@ export class ObserverList {
     try {
       replaceFile(this.path, JSON.stringify(this.observers));
     } catch (error) {
-      this.options.logger.warn({ err: error }, `${FILE} cannot be saved: a restart will forget the newest observers`);
+      this.options.logger.warn(
+        { err: error },
+        'the list of observers cannot be saved: a restart will forget the newest',
+      );
     }
   }
 
