@@ -25,7 +25,7 @@ describe("the client's security status in a provisioned swarm", () => {
     const brokerFiles = { nkeyFile: provisioned.file('client', 'nats.nk'), caFile: authority };
     return transport === 'NATS'
       ? { servers: provisioned.natsUrl, swarm: SWARM, brokerFiles }
-      : { servers: ['node-0', 'node-1'].map((name) => swarm.urlOf(name)), ca: readFileSync(authority, 'utf8') };
+      : { servers: [0, 1, 2, 3].map((at) => swarm.urlOf(`node-${at}`)), ca: readFileSync(authority, 'utf8') };
   }
 
   async function statusOver(transport: 'HTTPS' | 'NATS'): Promise<SwarmSecurityStatus> {

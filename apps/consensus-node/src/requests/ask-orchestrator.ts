@@ -12,6 +12,9 @@ export type AskOrchestrator = () => Promise<SecurityStatus>;
 const ANSWER_TIMEOUT_MS = 4_000;
 
 function refusalFor(thrown: unknown): unknown {
+  // Clients try another member after NO_QUORUM, but not after NO_ORCHESTRATOR.
+  if (thrown instanceof BusRequestError && thrown.code === 'unavailable')
+    return new ApiError(503, 'NO_QUORUM', 'this member is not connected to the broker: ask another member');
   if (thrown instanceof BusRequestError)
     return new ApiError(503, 'NO_ORCHESTRATOR', noOrchestrator(thrown.code).reason);
   return thrown instanceof RefusedRequest ? new ApiError(thrown.status, thrown.code, thrown.reason) : thrown;

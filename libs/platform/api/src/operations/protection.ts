@@ -112,7 +112,7 @@ export const SECURITY_STATUS = topic('Protection', ['orchestrator', 'member'], {
     ignoresQuery: true,
     verb: 'protection.status',
     answer: named('SecurityStatus', securityStatus),
-    errors: ['NO_ORCHESTRATOR'],
+    errors: ['NO_ORCHESTRATOR', 'NO_QUORUM'],
   },
 });
 

@@ -16,7 +16,7 @@ export const noOrchestrator = (why: string): RefusedRequest =>
   new RefusedRequest(
     503,
     'NO_ORCHESTRATOR',
-    `no orchestrator responds (${why}): start one for this swarm with \`concordat run orchestrator\`, or read its log`,
+    `no orchestrator responds (${why}): retry if it is still starting, or start one for this swarm with \`concordat run orchestrator\``,
   );
 
 /**

@@ -25,6 +25,9 @@ const NOT_ACCEPTED: ReadonlySet<string> = new Set([
   'ACCESS_PENDING',
 ]);
 
+/** Error codes with a status of 500 or more that another member would return too. */
+const SAME_EVERYWHERE: ReadonlySet<string> = new Set(['STATE_FULL', 'NO_ORCHESTRATOR']);
+
 /** Returns whether the operation changes the swarm's state. */
 export const isWrite = ({ http, idempotent, verb }: Route): boolean =>
   http?.startsWith('POST ') === true && (idempotent !== true || IDEMPOTENT_WRITES.has(verb));
@@ -36,7 +39,7 @@ export const isWrite = ({ http, idempotent, verb }: Route): boolean =>
 export const isRefusal = (thrown: unknown): thrown is RefusedRequest =>
   thrown instanceof RefusedRequest &&
   thrown.code !== '' &&
-  ((thrown.status >= 400 && thrown.status < 500) || thrown.code === 'STATE_FULL' || NOT_ACCEPTED.has(thrown.code));
+  ((thrown.status >= 400 && thrown.status < 500) || SAME_EVERYWHERE.has(thrown.code) || NOT_ACCEPTED.has(thrown.code));
 
 /** Returns whether the request was certainly not accepted, so that even a non-idempotent write may be resent. */
 export const wasNotTaken = (thrown: unknown): boolean =>
