@@ -151,7 +151,7 @@ describe.each([
       await swarm.close();`;
     const status = () => folder.run('node', '--input-type=module', '--eval', program);
     expect(await status()).toBe('up');
-    await folder.run('concordat', 'client', 'revoke', 'probe');
+    await folder.run('concordat', 'party', 'revoke', 'probe');
     await until('the revocation', async () => (await status()) === 'down');
   });
 

@@ -76,11 +76,12 @@ describe('the documented examples on a default local swarm', () => {
     expect((await fetch(`${url.origin}/api/v1/health`)).status).toBe(200);
   });
 
-  // This test runs last, because the README's commands make a member Byzantine and then stop the swarm.
-  it('the commands in the README\'s "Try it" section succeed', async () => {
-    const [, tried = ''] = /^## Try it$([^]*?)^## /m.exec(read('README.md')) ?? [];
-    const lines = [`concordat() { "${process.execPath}" "${CLI}" "$@"; }`, ...(tried.match(/^concordat .*$/gm) ?? [])];
+  // This test runs last, because the README's commands make a member Byzantine. It then stops the swarm.
+  it('the commands in the README succeed', async () => {
+    const blocks = read('README.md').match(/^```bash$[^]*?^```$/gm) ?? [];
+    const commands = blocks.flatMap((block) => block.match(/^concordat .*$/gm) ?? []);
+    const lines = [`concordat() { "${process.execPath}" "${CLI}" "$@"; }`, ...commands, 'concordat down'];
     const { stdout } = await run('bash', ['-e', '-c', lines.join('\n')], { cwd: folder });
-    expect(stdout).toMatch(/^deployed$[^]*^isolated +node-\d[^]*is stopped/m);
+    expect(stdout).toMatch(/^isolated +node-\d[^]*^deployed$[^]*is stopped/m);
   });
 });
