@@ -104,9 +104,9 @@ describe.each([
 
   it('follows each decision once and in order across clean shutdowns under load', async () => {
     const sent = followed();
-    let isOver = false;
+    const over = new AbortController();
     const load = (async () => {
-      for (let value = 0; !isOver; value++) {
+      for (let value = 0; !over.signal.aborted; value++) {
         const body = JSON.stringify({ value });
         const headers = { 'content-type': 'application/json' };
         const response = await fetch(`${up.urlOf('node-0')}/api/v1/propose?wait=true`, {
@@ -127,7 +127,7 @@ describe.each([
         await start();
       }
     } finally {
-      isOver = true;
+      over.abort();
       await load;
     }
     await until('the last decision', () => followed().at(-1) === sent.at(-1));

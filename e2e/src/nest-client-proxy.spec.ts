@@ -66,7 +66,7 @@ describe("NestJS's ClientProxy.send", () => {
       const code = raw === 'envelope' ? 'INVALID_FIELD' : error?.['code'];
       const received = await send(verb, example).then(
         (response) => ({ fields: Object.keys(response) }),
-        (thrown: Fields) => ({ code: thrown['code'], status: thrown['status'] }),
+        (thrown: unknown) => ({ code: (thrown as Fields)['code'], status: (thrown as Fields)['status'] }),
       );
       expect(received).toEqual(error === undefined ? { fields: Object.keys(reply.json<Fields>()) } : { code, status });
       return received;
@@ -110,7 +110,7 @@ describe("NestJS's ClientProxy.send", () => {
   });
 
   it('answers 1,000 concurrent calls, each of which needs a subscription', async () => {
-    const calls = Array.from({ length: 1_000 }, () => send('health', {}).catch((thrown: Fields) => thrown));
+    const calls = Array.from({ length: 1_000 }, () => send('health', {}).catch((thrown: unknown) => thrown as Fields));
     // A busy member may refuse a call, but no response may be lost.
     const lost = (await Promise.all(calls)).filter((each) => !('node_id' in each) && each['code'] !== 'OVERLOADED');
     expect(lost).toEqual([]);

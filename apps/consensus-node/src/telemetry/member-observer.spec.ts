@@ -52,6 +52,7 @@ function observing(engine: EngineName) {
     },
     onProgress: () => undefined,
     shared: { onExecuted: () => undefined },
+    observers: { onExecuted: () => undefined },
     timeOrigin: { onExecuted: () => undefined },
     clocks: { onDecided: () => undefined, onRefusedTime: () => undefined },
     monotonicMs: () => clock.ms,

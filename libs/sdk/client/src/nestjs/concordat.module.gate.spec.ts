@@ -1,5 +1,6 @@
 import 'reflect-metadata';
 import { type DynamicModule, type INestApplicationContext, Module, type Provider } from '@nestjs/common';
+import { NestApplicationContextOptions } from '@nestjs/common/interfaces/nest-application-context-options.interface';
 import { NestFactory } from '@nestjs/core';
 import { connect } from '../swarm/connect';
 import { SwarmClient } from '../swarm/swarm-client';
@@ -9,6 +10,7 @@ import { ConcordatHealthIndicator, ConcordatModule } from './index';
 
 jest.mock('../swarm/connect');
 
+const QUIET = { logger: false, abortOnError: false } as const;
 const OPTIONS = { context: 'planner' };
 let link: StateLink;
 let client: SwarmClient;
@@ -26,7 +28,10 @@ function moduleOf(providers: Provider[], more: Partial<DynamicModule> = {}): Dyn
 }
 
 const start = (...imports: DynamicModule[]): Promise<INestApplicationContext> =>
-  NestFactory.createApplicationContext(moduleOf([], { imports }), { logger: false, abortOnError: false });
+  NestFactory.createApplicationContext(
+    moduleOf([], { imports }),
+    Object.assign(new NestApplicationContextOptions(), QUIET),
+  );
 
 class Options {
   createConcordatOptions = () => Promise.resolve(OPTIONS);
