@@ -93,7 +93,7 @@ async function compare(
  * Runs each scenario on all builds in turns. The exit code is 1 if main is worse than a build beyond the tolerance.
  * Each build runs its own `concordat up` without guards, and is suspended during the others' turns. This checkout,
  * main, runs two swarms, whose ratio shows the noise. CPU time includes members and clients, but not the broker. A run
- * takes 13 minutes. With seven rounds, equal builds can differ by 40%, so repeat a noisy scenario with more rounds.
+ * takes about 3 minutes for each swarm. With seven rounds, equal builds can differ by 40%, so repeat a noisy scenario with more rounds.
  */
 export async function main(names = 'all', rounds = '11', engines = 'pbft', builds?: string): Promise<void> {
   const known = Object.keys(SCENARIOS);
