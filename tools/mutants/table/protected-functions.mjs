@@ -54,7 +54,7 @@ export const PROTECTED_FUNCTIONS = [
     name: 'approved-call-of-another-instance',
     section: '15',
     rule: 'Identical calls on two instances do not share a ticket.',
-    patches: [patch('client/approvals/recent-calls', 'first.deref() !== receiver', 'false')],
+    patches: [patch('client/approvals/recent-calls', 'first.deref() !== instance', 'false')],
     killers: [
       test('client/approvals/require-approval', 'does not use the ticket of the same method on another object'),
     ],

@@ -3,7 +3,6 @@ import { patch, test } from './build.mjs';
 const CHECKS = 'client/tickets/record-check';
 const LAZY = 'client/tickets/lazy-results';
 const JSON_FORM = 'client/tickets/result-json';
-const CLOSURES = 'client/approvals/captured-values';
 
 /** Mutants of what a ticket store keeps of a result, and of who receives it. */
 export const STORED_RESULTS = [
@@ -55,27 +54,6 @@ export const STORED_RESULTS = [
     rule: 'A store keeps only the status and the body of an HTTP response.',
     patches: [patch(JSON_FORM, 'if (isResponse(value))', 'if (false)')],
     killers: [test(JSON_FORM, 'omits the credentials of a response that is a plain object')],
-  },
-  {
-    name: 'closure-gets-another-tenants-ticket',
-    section: '15',
-    rule: 'Closures that have captured different tenants do not share a ticket.',
-    patches: [patch('client/approvals/recent-calls', 'conflict !== undefined', 'false')],
-    killers: [test(CLOSURES, 'share neither an approval nor a result if they differ in tenant')],
-  },
-  {
-    name: 'resource-hides-another-tenant',
-    section: '15',
-    rule: 'Tenants do not share a ticket because their resources have the same name.',
-    patches: [patch(CLOSURES, '? namesTenant(path)', '? false')],
-    killers: [test(CLOSURES, 'share no result with another tenant, also if they name the same resource')],
-  },
-  {
-    name: 'wrapper-hides-another-tenant',
-    section: '15',
-    rule: 'The variables of a captured function are compared too.',
-    patches: [patch(CLOSURES, 'pairs.length < PAIRS_MAX', 'false')],
-    killers: [test(CLOSURES, 'share neither an approval nor a result if they differ in pay.pay.tenant')],
   },
   {
     name: 'plain-response-keeps-its-request',

@@ -21,7 +21,7 @@ from .function_identity import function_caller
 from .invocation import Invocation
 from .local_swarm import notify
 from .options import ApprovalOptions, check_options, fixed_purpose, omitted_names
-from .recent_calls import check_same_callee, check_same_closure, notify_of_closure
+from .recent_calls import check_same_callee, notify_of_other_owner, remember_owner
 
 if TYPE_CHECKING:
     from typing_extensions import Concatenate, ParamSpec, Unpack
@@ -61,7 +61,6 @@ def _check_function(function: Function) -> None:
 def _connect(call: Invocation, options: ApprovalOptions) -> ApprovalSwarm:
     swarm = ApprovalSwarm(options)
     check_same_callee(swarm.tickets.swarm_id, call, options)
-    check_same_closure(swarm.tickets.swarm_id, call.action, call.callee)
     swarm.warn_of_default_key(
         f"calls of {call.action.kind} with equal arguments are one action, and only the first one runs"
     )
@@ -76,9 +75,14 @@ def _request(call: Invocation, options: ApprovalOptions, _: Function) -> Steps[T
 
 def _run(call: Invocation, options: ApprovalOptions, effect: Function) -> Steps[TicketedResult]:
     swarm = _connect(call, options)
-    outcome = yield from swarm.run(call.action, lambda: call.apply(effect))
+
+    def run_effect() -> object:
+        remember_owner(swarm.tickets.swarm_id, call.action, call.owner)
+        return call.apply(effect)
+
+    outcome = yield from swarm.run(call.action, run_effect)
     if outcome["repeated"]:
-        notify_of_closure(swarm.tickets.swarm_id, call.action, call.callee)
+        notify_of_other_owner(swarm.tickets.swarm_id, call.action, call.owner)
     return outcome
 
 

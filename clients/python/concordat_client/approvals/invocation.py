@@ -15,7 +15,6 @@ from ..actions.purpose import check_purpose
 from ..state.requests import check_name
 from ..tickets.argument_types import TYPE, UNSET, normalized, normalized_paths
 from ..tickets.arguments import arguments_text, check_cost, digest_of_text, id_of
-from .captured_values import Callee
 from .options import ApprovalOptions, omitted_names
 
 JSON_TYPES = (type(None), bool, int, float, str, list, tuple, dict)
@@ -61,7 +60,8 @@ class Invocation:
         self._omitted = {name: bound.arguments.pop(name) for name in {receiver, *omitted_names(options)} if name}
         self.name = f"{getattr(function, '__module__', '')}.{getattr(function, '__qualname__', '')}"
         self.instance = self._omitted[receiver] if receiver else getattr(function, "__self__", None)
-        self.callee = Callee(function, self.instance)
+        # Each access to a method creates another object, so its function and its instance count.
+        self.owner = (getattr(function, "__func__", function), self.instance)
         if receiver and type(self.instance) in JSON_TYPES:
             raise TypeError(
                 f"{self.name} received an argument in place of `{receiver}`: call `run`, `request` and "

@@ -3,25 +3,21 @@
 from __future__ import annotations
 
 import collections
-import json
 import weakref
 from collections.abc import Callable, Hashable
 from typing import Any, TypeVar, cast
 
 from ..actions.action_call import ActionCall
-from .captured_values import Callee, compare_callees, uncovered_name
 from .invocation import Invocation
 from .local_swarm import notify
 from .options import ApprovalOptions
 
 ENTRIES_MAX = 15_000
-# A remembered closure keeps its variables in memory.
-CLOSURES_MAX = 1_000
-NAME_THE_TENANT = "If it serves several tenants, name the tenant in the option `key`"
 T = TypeVar("T")
 
 _entries: collections.OrderedDict[Hashable, Any] = collections.OrderedDict()
-_closures: collections.OrderedDict[Hashable, Callee] = collections.OrderedDict()
+# The references are weak, because a closure may hold secrets.
+_owners: collections.OrderedDict[Hashable, list[Callable[[object], bool]]] = collections.OrderedDict()
 
 
 def _first(key: Hashable, value: T) -> T:
@@ -59,37 +55,37 @@ def check_same_callee(swarm_id: str, call: Invocation, options: ApprovalOptions)
         )
 
 
-def check_same_closure(swarm_id: str, call: ActionCall, callee: Callee) -> None:
-    """Raises TypeError if another closure of the same function has made this call with other data, such as a tenant.
+def _identity_test(value: object) -> Callable[[object], bool]:
+    """Returns a function that recognizes the value, and does not keep it in memory."""
+    try:
+        reference = weakref.ref(value)
+    except TypeError:  # It is None, or its class has `__slots__`.
+        address = id(value)
+        return lambda other: id(other) == address
+    return lambda other: reference() is other
 
-    Prints a warning if that cannot be decided.
+
+def remember_owner(swarm_id: str, call: ActionCall, owner: tuple[object, ...]) -> None:
+    """Records what runs an action: a function and its instance, or a framework's tool."""
+    _owners[swarm_id, call.kind, call.key] = [_identity_test(each) for each in owner]
+    if len(_owners) > ENTRIES_MAX:
+        _owners.popitem(last=False)
+
+
+def notify_of_other_owner(swarm_id: str, call: ActionCall, owner: tuple[object, ...]) -> None:
+    """Warns once per kind if a stored result goes to another owner than the first one in this process.
+
+    That is right for a retry, and wrong for another tenant; only the caller can know which.
     """
-    if call.keyed_by == "call":
-        return
-    first = _closures.setdefault((swarm_id, call.key, call.digest, call.caller and call.caller.id), callee)
-    if len(_closures) > CLOSURES_MAX:
-        _closures.popitem(last=False)
-    if first.function is callee.function and first.instance is callee.instance:
-        return
-    is_same, conflict = compare_callees(first, callee, bool(call.resource))
-    if conflict:
-        advice = (
-            "" if call.resource else ". If both calls are one action, name what it affects in the option `resource`"
+    first = _owners.get((swarm_id, call.kind, call.key))
+    if first is None:
+        remember_owner(swarm_id, call, owner)
+    elif not all(is_same(each) for is_same, each in zip(first, owner)):
+        notify_once(
+            swarm_id,
+            f"a call of {call.kind} returns the stored result of another function object or instance, because both "
+            "have the same key. If they act for different tenants, name the tenant in the option `key`",
         )
-        raise TypeError(
-            f"another closure or instance of {call.kind}, with another value of `{conflict}`, has made the same call, "
-            f"so this call did not run. {NAME_THE_TENANT}{advice}"
-        )
-    if not is_same:
-        shared = "have made the same call, and share its approval and its result"
-        notify_once(swarm_id, f"two closures or instances of {call.kind} {shared}. {NAME_THE_TENANT}")
-
-
-def notify_of_closure(swarm_id: str, call: ActionCall, callee: Callee) -> None:
-    """Says that a stored result may be another closure's. The process that ran the action may have been another one."""
-    if name := uncovered_name(callee, json.dumps([call.key, call.resource, call.arguments], ensure_ascii=False)):
-        problem = f"its ticket does not cover `{name}`, which the function reads"
-        notify_once(swarm_id, f"a call of {call.kind} returns a stored result, but {problem}. {NAME_THE_TENANT}")
 
 
 def notify_once(swarm_id: str, message: str) -> None:

@@ -7,7 +7,7 @@ import json
 import re
 from typing import Any
 
-from ..approvals.lasting_data import TENANT, USER, ids_in, lasting_part, matches, named_values
+from .lasting_data import TENANT, USER, ids_in, lasting_part, matches, named_values
 
 UUID = re.compile(r"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}", re.I)
 LOGIN = "session|auth"

@@ -7,7 +7,6 @@ from typing import Any
 
 from ..actions.action_call import ActionCall, Caller
 from ..approvals.approval_swarm import ApprovalSwarm
-from ..approvals.captured_values import Callee
 from ..approvals.function_identity import function_caller
 from ..approvals.invocation import Invocation
 from ..approvals.options import ApprovalOptions, check_options, fixed_purpose
@@ -32,7 +31,6 @@ class ToolGate:
             raise TypeError("omit: a tool's ticket already omits the arguments that LangGraph injects")
         check_options(self.kind, options)
         function = getattr(tool, "func", None) or getattr(tool, "coroutine", None) or tool._run
-        self.callee = Callee(function, is_tool=True)
         description = tool.description + fixed_purpose(options)
         self.identity = None if options.get("kind") else function_caller(f"tool {tool.name}", function, description)
 

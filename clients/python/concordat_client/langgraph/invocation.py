@@ -18,7 +18,7 @@ from ..actions.earlier_runs import inside_action
 from ..aio.call import AsyncCall
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.local_swarm import notify
-from ..approvals.recent_calls import check_same_closure
+from ..approvals.recent_calls import notify_of_other_owner, remember_owner
 from ..encoding import sha256
 from ..pools import SETUP
 from ..scope import interruptible
@@ -51,6 +51,7 @@ class Invocation:
     """One call of a tool. The constructor raises the tool's validation error for an invalid input."""
 
     def __init__(self, tool: BaseTool, gate: ToolGate, pause: bool, given: Any, options: dict[str, Any]) -> None:
+        self._tool = tool
         self._name = tool.name
         self._gate = gate
         self._tool_call_id = options.get("tool_call_id")
@@ -124,9 +125,6 @@ class Invocation:
         call = ToolCall(self._id, self._input, self._conversation, paused)
         with interruptible():
             action = CallLookup(swarm, self._gate, call).action()
-        # A default key names the conversation.
-        if action.keyed_by == "user":
-            check_same_closure(swarm.tickets.swarm_id, action, self._gate.callee)
         self._waiting: WaitingCall = {
             "id": call.id,
             "input": action.arguments,
@@ -137,7 +135,16 @@ class Invocation:
             "ended": self._ended,
             "owns_unmarked": call.resumes_released_pause,
         }
-        return (yield from swarm.run(action, effect, waits_for_votes=not self._pauses))
+
+        def run_effect() -> object:
+            remember_owner(swarm.tickets.swarm_id, action, (self._tool,))
+            return effect()
+
+        outcome = yield from swarm.run(action, run_effect, waits_for_votes=not self._pauses)
+        # A default key names the conversation, so another tenant does not share it.
+        if outcome["repeated"] and action.keyed_by == "user":
+            notify_of_other_owner(swarm.tickets.swarm_id, action, (self._tool,))
+        return outcome
 
     def _keep(self, output: Any) -> dict[str, Any]:
         self._output = output

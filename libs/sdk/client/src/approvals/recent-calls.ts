@@ -1,18 +1,14 @@
 import { RecentCache } from '@concordat/crypto';
-import type { ActionCall } from '../actions/action-call';
-import { actionDigest } from '../tickets/action-digest';
 import type { TicketRequest } from '../tickets/types';
 import type { RequireApprovalOptions } from './approval-options';
 import { notify } from './approval-swarm';
-import { type Callee, compareCallees, uncoveredName } from './captured-values';
 
 const ENTRIES_MAX = 10_000;
-/** A remembered closure keeps its variables in memory. */
-const CLOSURES_MAX = 1_000;
 
 const sources = new RecentCache<string>(ENTRIES_MAX);
 const receivers = new RecentCache<WeakRef<object>>(ENTRIES_MAX);
-const closures = new RecentCache<Callee>(CLOSURES_MAX);
+/** The references are weak, because a closure may hold secrets. */
+const owners = new RecentCache<readonly WeakRef<object>[]>(ENTRIES_MAX);
 const announced = new RecentCache<true>(ENTRIES_MAX);
 
 interface Code {
@@ -21,17 +17,25 @@ interface Code {
   readonly receiver: unknown;
 }
 
+const actionOf = (swarmId: string | undefined, { kind, key }: TicketRequest): string =>
+  JSON.stringify([swarmId, kind, key]);
+
+/** Returns the receiver of a call, unless the function cannot read it. */
+export const instanceOf = ({ source, receiver }: Code): object | undefined =>
+  Object(receiver) === receiver && /\bthis\b/.test(source) ? (receiver as object) : undefined;
+
 /**
  * Throws a TypeError if the default kind or key gives a call the ticket of another function or instance. The call would
  * otherwise use the other's approval, or return its result without running.
  */
 export function checkSameCallee<Arguments extends unknown[]>(
   swarmId: string | undefined,
-  { kind, key }: TicketRequest,
+  request: TicketRequest,
   options: RequireApprovalOptions<Arguments>,
   { source, receiver }: Code,
 ): void {
-  const action = JSON.stringify([swarmId, kind, key]);
+  const { kind } = request;
+  const action = actionOf(swarmId, request);
   if (options.kind === undefined) {
     if ((sources.get(action) ?? source) !== source)
       throw new TypeError(
@@ -39,50 +43,39 @@ export function checkSameCallee<Arguments extends unknown[]>(
       );
     sources.set(action, source);
   }
-  const isMethod = Object(receiver) === receiver && /\bthis\b/.test(source);
-  if (!isMethod || options.key !== undefined || options.resource !== undefined) return;
-  const first = receivers.get(action) ?? new WeakRef(receiver as object);
-  if (first.deref() !== receiver)
+  const instance = instanceOf({ source, receiver });
+  if (instance === undefined || options.key !== undefined || options.resource !== undefined) return;
+  const first = receivers.get(action) ?? new WeakRef(instance);
+  if (first.deref() !== instance)
     throw new TypeError(
       `another instance has made the same call of ${kind}, and they cannot share a ticket: name the instance in the option \`resource\` or \`key\``,
     );
   receivers.set(action, first);
 }
 
-const NAME_THE_TENANT = 'If it serves several tenants, name the tenant in the option `key`';
+/** What runs an action: a function and its instance, if it has one, or a framework's tool. */
+export type Owner = readonly object[];
 
-/**
- * Throws a TypeError if another closure of the same function has made this call with other data, such as another
- * tenant's id. Prints a warning if that cannot be decided.
- */
-export function checkSameClosure(swarmId: string | undefined, { request, caller }: ActionCall, callee: Callee): void {
-  const { kind, key, resource } = request;
-  const action = JSON.stringify([swarmId, key, actionDigest(request), caller?.id]);
-  const first = closures.get(action) ?? callee;
-  closures.set(action, first);
-  // With the option `kind`, the user has declared that other code performs the same action.
-  if (String(first.fn) !== String(callee.fn) || (first.fn === callee.fn && first.receiver === callee.receiver)) return;
-  const { isSame, conflict } = compareCallees(first, callee, Boolean(resource));
-  if (conflict !== undefined)
-    throw new TypeError(
-      `another closure or instance of ${kind}, with another value of \`${conflict}\`, has made the same call, so this call did not run. ` +
-        NAME_THE_TENANT +
-        (resource ? '' : '. If both calls are one action, name what it affects in the option `resource`'),
-    );
-  if (!isSame)
-    notifyOnce(
-      swarmId,
-      `two closures or instances of ${kind} have made the same call, and share its approval and its result. ${NAME_THE_TENANT}`,
-    );
+/** Records the owner that runs an action. */
+export function rememberOwner(swarmId: string | undefined, request: TicketRequest, owner: Owner): void {
+  owners.set(
+    actionOf(swarmId, request),
+    owner.map((each) => new WeakRef(each)),
+  );
 }
 
-/** Says that a stored result may be another closure's. The process that ran the action may have been another one. */
-export function notifyOfClosure(swarmId: string | undefined, request: TicketRequest, callee: Callee): void {
-  const name = uncoveredName(callee, JSON.stringify([request.key, request.resource, request.arguments]));
-  if (name !== undefined)
+/**
+ * Warns once per kind if a stored result goes to another owner than the one that ran the action, or first received its
+ * result, in this process. That is right for a retry, and wrong for another tenant; only the caller can know which.
+ */
+export function notifyOfOtherOwner(swarmId: string | undefined, request: TicketRequest, owner: Owner): void {
+  const first = owners.get(actionOf(swarmId, request));
+  if (first === undefined) rememberOwner(swarmId, request, owner);
+  else if (first.some((each, at) => each.deref() !== owner[at]))
     notifyOnce(
       swarmId,
-      `a call of ${request.kind} returns a stored result, but its ticket does not cover \`${name}\`, which the function reads. ${NAME_THE_TENANT}`,
+      `a call of ${request.kind} returns the stored result of another function object or instance, because both have ` +
+        'the same key. If they act for different tenants, name the tenant in the option `key`',
     );
 }
 

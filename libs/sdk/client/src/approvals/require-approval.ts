@@ -13,11 +13,10 @@ import type { TicketedResult } from '../tickets/with-ticket';
 import { ADAPTER_INTERNALS } from './adapter-internals';
 import { checkOptions, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
-import type { Callee } from './captured-values';
 import { MOVE_STATE, writableStore } from './default-files';
 import { describeCall } from './describe-call';
 import { callingFile, functionCaller, isMinified } from './function-identity';
-import { checkSameCallee, checkSameClosure, notifyOfClosure, notifyOnce } from './recent-calls';
+import { checkSameCallee, instanceOf, notifyOfOtherOwner, notifyOnce, rememberOwner } from './recent-calls';
 
 /** The function that {@link requireApproval} returns. */
 export interface ProtectedFunction<Arguments extends unknown[], Result> {
@@ -33,12 +32,12 @@ export interface ProtectedFunction<Arguments extends unknown[], Result> {
 
 /** The option with which an adapter replaces the wrapper's own choice of what identifies a call. */
 const IDENTITY = Symbol.for('concordat.identity');
-/** The option with which an adapter names the tool's own function, which the protected function only calls. */
+/** The option with which an adapter names its tool, which it wraps in a new function for each call. */
 const TOOL = Symbol.for('concordat.tool');
 
 type Options<Arguments extends unknown[]> = RequireApprovalOptions<Arguments> & {
   readonly [IDENTITY]?: Partial<Omit<ActionCall, 'request'>>;
-  readonly [TOOL]?: Callee;
+  readonly [TOOL]?: object;
 };
 
 /** One call that is ready for the approval loop. */
@@ -113,9 +112,6 @@ function protect<Arguments extends unknown[], Result>(
     return withApprovalSwarm(options, (swarm) => {
       const { tickets } = swarm;
       checkSameCallee(tickets.swarmId, call.request, options, { source, receiver });
-      // An adapter's default key names the conversation.
-      if (call.keyedBy === 'user' || (call.keyedBy === 'default' && options[TOOL] === undefined))
-        checkSameClosure(tickets.swarmId, call, options[TOOL] ?? { fn, receiver });
       if (options.key === undefined && options.repeat === undefined) notifyOnce(tickets.swarmId, noKeyWarning(kind));
       if (caller !== undefined && isMinified()) notifyOnce(tickets.swarmId, minifiedWarning(kind));
       const openStore = (): Promise<TicketStore> => storeOf(options.store, swarm);
@@ -127,12 +123,16 @@ function protect<Arguments extends unknown[], Result>(
 
   const run = (receiver: unknown, args: Arguments): Promise<TicketedResult<Result>> =>
     prepare(receiver, args, async ({ tickets, call, copy, openStore, waiting }) => {
-      const effect = (ticket: Ticket): Promise<Result> =>
-        insideTicket(ticket, async () => completed(await fn.apply(receiver, copy())));
+      const owner = [options[TOOL] ?? fn, instanceOf({ source, receiver })].filter((each) => each !== undefined);
+      const effect = (ticket: Ticket): Promise<Result> => {
+        rememberOwner(tickets.swarmId, call.request, owner);
+        return insideTicket(ticket, async () => completed(await fn.apply(receiver, copy())));
+      };
       const executor = storeExecutor(tickets, call.request, await openStore(), effect, call.reuse);
       const outcome = await runAction(tickets, call, executor, waiting);
-      if (outcome.repeated && options[TOOL] === undefined)
-        notifyOfClosure(tickets.swarmId, call.request, { fn, receiver });
+      // An adapter's default key names the conversation, so another tenant does not share it.
+      if (outcome.repeated && (options[TOOL] === undefined || call.keyedBy === 'user'))
+        notifyOfOtherOwner(tickets.swarmId, call.request, owner);
       return outcome;
     });
 

@@ -1,7 +1,7 @@
 import { createHash, scrypt } from 'node:crypto';
 import { promisify } from 'node:util';
-import { idsIn, lastingPart, read, TENANT, USER } from '../approvals/lasting-data';
 import { fieldsOf, isObject } from './internals';
+import { idsIn, lastingPart, read, TENANT, USER } from './lasting-data';
 
 // Tells the conversations of one program apart, because model providers reuse the ids of tool calls.
 

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Callee } from '../approvals/captured-values';
 import {
   type ProtectedFunction,
   requireApproval,
@@ -8,7 +7,7 @@ import {
   type TicketedResult,
 } from '../index';
 import { CallLookup, type ProtectedTool, type ToolAction } from './call-lookup';
-import { fieldsOf, internals } from './internals';
+import { internals } from './internals';
 import type { ToolCall } from './tool-call';
 import { type ToolIdentity, toolIdentity } from './tool-identity';
 
@@ -73,11 +72,10 @@ export class ToolGate implements ProtectedTool {
   readonly pauses: boolean;
   readonly options: ProtectedTool['options'];
   readonly identity: ToolIdentity | undefined;
-  private readonly callee: Callee;
 
   /** `entry` is the adapter's function that the program called. */
   constructor(
-    tool: object,
+    private readonly tool: object,
     name: string,
     options: ToolApprovalOptions<never> = {},
     entry?: (...args: never[]) => unknown,
@@ -85,8 +83,6 @@ export class ToolGate implements ProtectedTool {
     if (gateOf(tool) !== undefined) throw new TypeError('the tool already requires approval: wrap it only once');
     const { pause = true, kind = name, ...rest } = options as ToolApprovalOptions<unknown>;
     this.pauses = pause;
-    const { execute, func, _call: call, invoke } = fieldsOf(tool);
-    this.callee = { fn: Object(execute ?? func ?? call ?? invoke) as CallableFunction, receiver: tool, isTool: true };
     this.options = { ...rest, kind };
     // Report invalid options now, and not at the model's first call.
     requireApproval<[unknown], undefined>(() => undefined, this.options);
@@ -198,7 +194,7 @@ export class ToolGate implements ProtectedTool {
       ...this.options,
       ...{ key, repeat: keyedBy === 'call', waitMs, onWaiting, signal: anyOf(signal, this.options.signal) },
       [Symbol.for('concordat.identity')]: { keyedBy, caller, tolerance },
-      [Symbol.for('concordat.tool')]: this.callee,
+      [Symbol.for('concordat.tool')]: this.tool,
     });
   }
 }

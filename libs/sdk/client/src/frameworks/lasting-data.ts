@@ -1,4 +1,6 @@
-// Reads the data that a later request repeats from a framework's context, or from the variables of a closure.
+import { isObject } from './internals';
+
+// Reads the data that a later request repeats from a framework's context.
 
 // These patterns match the names of a context's fields, in lower case and without separators.
 const PER_REQUEST =
@@ -10,8 +12,6 @@ const IDENTIFIER = /(id|name|email|user|tenant|account|customer)$/;
 const DEPTH_MAX = 8;
 
 const matches = (pattern: RegExp, name: string): boolean => pattern.test(name.toLowerCase().replace(/[_-]/g, ''));
-
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 
 export function read(instance: object, name: string): unknown {
   try {
@@ -58,21 +58,3 @@ export function lastingPart(context: unknown): unknown {
   const hasUser = idsIn(context, USER).length > 0;
   return dataOf(context, (name) => matches(PER_REQUEST, name) || (hasUser && matches(CREDENTIAL, name)));
 }
-
-export const namesId = (name: string): boolean => matches(IDENTIFIER, name);
-
-/** Returns what a path of fields identifies: `tenant` for `job.tenant.id`. */
-function subjectOf(path: readonly string[]): string {
-  const [last = '', parent = ''] = [...path].reverse();
-  return /^(id|name)$/.test(last) ? parent : last;
-}
-
-export const namesCredential = (path: readonly string[]): boolean => matches(CREDENTIAL, subjectOf(path));
-
-/** Returns true if a path of fields names a user, a tenant or a credential. */
-export const namesOwner = (path: readonly string[]): boolean =>
-  [USER, TENANT, CREDENTIAL].some((pattern) => matches(pattern, subjectOf(path)));
-
-/** An email address does not count, because it may be that of one of the tenant's users. */
-export const namesTenant = (path: readonly string[]): boolean =>
-  matches(TENANT, subjectOf(path)) && !matches(/email$/, subjectOf(path));

@@ -1,4 +1,4 @@
-"""Reads the data that a later request repeats from a framework's context, or from the variables of a closure."""
+"""Reads the data that a later request repeats from a framework's context."""
 
 from __future__ import annotations
 
@@ -52,22 +52,3 @@ def ids_in(context: dict[str, Any], pattern: str) -> dict[str, str]:
 def lasting_part(context: dict[str, Any]) -> object:
     """A credential counts unless another field names the user."""
     return _data_of(context, f"{PER_REQUEST}|{CREDENTIAL}" if ids_in(context, USER) else PER_REQUEST)
-
-
-def _subject_of(path: tuple[str, ...]) -> str:
-    """Returns what a path of fields identifies: `tenant` for `job.tenant.id`."""
-    return "".join(path[-2:-1]) if path[-1] in ("id", "name") else path[-1]
-
-
-def names_credential(path: tuple[str, ...]) -> bool:
-    return matches(CREDENTIAL, _subject_of(path))
-
-
-def names_owner(path: tuple[str, ...]) -> bool:
-    """Returns whether a path of fields names a user, a tenant or a credential."""
-    return matches(f"{USER}|{TENANT}|{CREDENTIAL}", _subject_of(path))
-
-
-def names_tenant(path: tuple[str, ...]) -> bool:
-    """An email address does not count, because it may be that of one of the tenant's users."""
-    return matches(TENANT, _subject_of(path)) and not matches(".*email", _subject_of(path))
