@@ -86,6 +86,18 @@ const override = ({ jsonSchema }: { readonly jsonSchema: Record<string, unknown>
 export const schemaOf = (schema: z.ZodType, io: 'input' | 'output'): JsonSchema =>
   z.toJSONSchema(schema, { io, override });
 
+/**
+ * Moves a default from its keyword into the description. In a component, openapi-typescript takes the keyword to mean
+ * that the field is always present, and would make callers send it.
+ */
+function describeDefault(schema: Record<string, unknown>): void {
+  if (!('default' in schema)) return;
+  schema['description'] = [schema['description'], `Default: \`${JSON.stringify(schema['default'])}\`.`]
+    .filter(Boolean)
+    .join(' ');
+  Reflect.deleteProperty(schema, 'default');
+}
+
 const reference = ({ name }: NamedSchema): JsonSchema => ({ $ref: `${SCHEMAS}${name}` });
 
 const json = (named: NamedSchema, example?: object): Content => ({
@@ -96,7 +108,14 @@ const json = (named: NamedSchema, example?: object): Content => ({
 function componentsOf(schemas: readonly NamedSchema[], io: 'input' | 'output'): [string, JsonSchema][] {
   const registry = z.registry<{ id: string }>();
   for (const { name, schema } of schemas) if (!registry.has(schema)) registry.add(schema, { id: name });
-  const { schemas: found } = z.toJSONSchema(registry, { io, override, uri: (id) => `${SCHEMAS}${id}` });
+  const { schemas: found } = z.toJSONSchema(registry, {
+    io,
+    uri: (id) => `${SCHEMAS}${id}`,
+    override: (context) => {
+      override(context);
+      if (io === 'input') describeDefault(context.jsonSchema);
+    },
+  });
   return Object.entries(found).map(([name, { $schema: _dialect, $id: _id, ...schema }]) => [name, schema]);
 }
 
