@@ -63,3 +63,19 @@ it.each([
   expect(struckThrough(root, ROOT, file, settings)).toEqual(root.filter((name) => !(name in client)));
   expect(struckThrough(verifiers, VERIFY, file, settings)).toEqual([]);
 });
+
+it('each subpath has types with node10 resolution, which ignores the exports map', () => {
+  const { exports } = JSON.parse(folder.read(`node_modules/${ROOT}/package.json`)) as { exports: object };
+  const subpaths = Object.keys(exports).filter((subpath) => subpath !== './package.json');
+  const typesOf = (subpath: string, settings: object): string | undefined => {
+    const { options } = ts.convertCompilerOptionsFromJson(settings, folder.path);
+    const name = `${ROOT}${subpath.slice(1)}`;
+    return ts.resolveModuleName(name, folder.file('program.cts'), options, ts.sys).resolvedModule?.resolvedFileName;
+  };
+  const expected = subpaths.map((subpath) => typesOf(subpath, NODE_NEXT));
+  expect(subpaths).toContain('./testing');
+  expect(expected).toEqual(subpaths.map((): unknown => expect.stringMatching(/\.d\.[cm]ts$/)));
+  expect(subpaths.map((subpath) => typesOf(subpath, { module: 'commonjs', moduleResolution: 'node10' }))).toEqual(
+    expected,
+  );
+});

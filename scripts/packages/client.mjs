@@ -21,6 +21,24 @@ const nodeExports = (name) => ({
   default: { types: `./${name}.d.cts`, default: `./${name}.cjs` },
 });
 
+/**
+ * Returns the exports of a subpath that also runs without Node.js. `node` precedes the conditions of edge runtimes,
+ * because a runtime that has both can load the whole client.
+ */
+const portableExports = (name, portable) => ({
+  browser: portable,
+  node: nodeExports(name),
+  ...Object.fromEntries(['workerd', 'edge-light', 'worker'].map((condition) => [condition, portable])),
+  ...nodeExports(name),
+});
+
+/** The exports of each subpath except the root. */
+const EXPORTS = {
+  ...Object.fromEntries(SUBPATHS.map((name) => [name, nodeExports(name)])),
+  verify: portableExports('verify', { types: './browser-verify.d.mts', default: './browser-verify.mjs' }),
+  browser: BROWSER,
+};
+
 const CLIENT_MANIFEST = {
   name: '@concordat/client',
   version: VERSION,
@@ -33,15 +51,14 @@ const CLIENT_MANIFEST = {
   main: './index.cjs',
   types: './index.d.cts',
   // TypeScript ignores `exports` with the module resolution `node10`.
-  typesVersions: { '*': { verify: ['./verify.d.cts'], nestjs: ['./nestjs.d.cts'] } },
+  typesVersions: {
+    '*': Object.fromEntries(
+      Object.entries(EXPORTS).map(([name, entry]) => [name, [entry.types ?? entry.default.types]]),
+    ),
+  },
   exports: {
-    '.': { browser: BROWSER, ...nodeExports('index') },
-    ...Object.fromEntries(SUBPATHS.map((name) => [`./${name}`, nodeExports(name)])),
-    './verify': {
-      browser: { types: './browser-verify.d.mts', default: './browser-verify.mjs' },
-      ...nodeExports('verify'),
-    },
-    './browser': BROWSER,
+    '.': portableExports('index', BROWSER),
+    ...Object.fromEntries(Object.entries(EXPORTS).map(([name, entry]) => [`./${name}`, entry])),
     './package.json': './package.json',
   },
   // npm enforces the range of an optional peer too. A narrower range would block the installation for programs that use

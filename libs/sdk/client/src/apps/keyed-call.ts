@@ -7,6 +7,7 @@ import type { CallOptions } from '../state/types';
 import { isTemporary, reasonsOf } from '../swarm/errors';
 import { pause, PAUSE_MS } from '../swarm/waiting';
 import type { TicketParts } from '../tickets/ticket-parts';
+import { warn } from '../warn';
 
 const IDEMPOTENCY_KEYS = { isIn: hasKeyRecords, requirement: 'idempotency keys require protocol 5' };
 const ATTEMPT_MS_MIN = 1000;
@@ -17,10 +18,9 @@ const hasTemporaryKey = ({ checks }: TicketParts): boolean => checks !== undefin
 function warnOfTemporaryKey(parts: TicketParts): void {
   if (!hasTemporaryKey(parts) || warned.has(parts.channel)) return;
   warned.add(parts.channel);
-  const message =
-    'this connection has a temporary signing key, so another connection or run would execute a call with the same idempotency key again: pass `keyFile` or `privateKey` to `connect`';
-  if (typeof process === 'undefined') console.warn(message);
-  else process.emitWarning(message, 'ConcordatWarning');
+  warn(
+    'this connection has a temporary signing key, so another connection or run would execute a call with the same idempotency key again: pass `keyFile` or `privateKey` to `connect`',
+  );
 }
 
 /** An unsigned write waits at one member, so it leaves time for another. A signed one fails over by itself. */

@@ -94,7 +94,11 @@ export const TIMEOUT_MS = 30_000;
  * Runs the callback at the end of the current event-loop iteration. `setTimeout` would add a millisecond to each call.
  */
 export const afterTurn = (callback: () => void): void => {
-  const { setImmediate: soon } = globalThis as { readonly setImmediate?: (work: () => void) => unknown };
-  if (soon === undefined) queueMicrotask(callback);
-  else soon(callback);
+  const { setImmediate: soon = queueMicrotask } = globalThis as { readonly setImmediate?: (work: () => void) => void };
+  try {
+    soon(callback);
+  } catch {
+    // The edge runtime of Next.js defines the functions of Node.js, but they throw.
+    queueMicrotask(callback);
+  }
 };
