@@ -7,7 +7,7 @@ import math
 import threading
 from collections.abc import Callable, Iterator
 from contextvars import ContextVar
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 T = TypeVar("T")
 
@@ -21,17 +21,30 @@ CLOSED_POLL_SECONDS = 0.1
 ON_WAIT: ContextVar[Callable[[], float] | None] = ContextVar("on_wait", default=None)
 
 
+class Caller(NamedTuple):
+    """The thread that made a call, and the asyncio task if the call is awaited."""
+
+    thread: int
+    task: object = None
+
+
 class Awaited:
     """The state of an awaited call, which moves between threads."""
 
     # The member that the call uses. A blocking call keeps this in its thread.
     server: str
+    caller: Caller
 
     def __init__(self) -> None:
         self.cancelled = threading.Event()
 
 
 AWAITED: ContextVar[Awaited | None] = ContextVar("awaited", default=None)
+
+
+def current_caller() -> Caller:
+    call = AWAITED.get()
+    return call.caller if call else Caller(threading.get_ident())
 
 
 class Closed(Exception):

@@ -140,7 +140,7 @@ class Renewals(unittest.TestCase):
             return {**request, "lease": request.get("ttl_ms"), "ended": []}
 
         leases = Leases(run, keep_alive=lambda *_: {"ended": []})
-        self.addCleanup(leases.abandon_all)
+        self.addCleanup(leases.close)
         leases.grant(300, 30)
         self.now = 100
         until(is_stuck.is_set)

@@ -74,6 +74,7 @@ import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
 import { STORED_RESULTS } from './stored-results.mjs';
 import { SUSPENSION } from './suspension.mjs';
+import { CLIENT_CLOSING } from './client-closing.mjs';
 import { LOCK_REQUESTS } from './lock-requests.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
 import { STATE_SCHEDULES } from './state-schedules.mjs';
@@ -172,6 +173,7 @@ export const MUTANTS = [
   ...FAILURES,
   ...SUSPENSION,
   ...LOCK_REQUESTS,
+  ...CLIENT_CLOSING,
   ...EPOCH_CONFIRMATION,
   ...EPOCH_CACHE,
   ...UNORDERED_READS,

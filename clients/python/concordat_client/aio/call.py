@@ -18,7 +18,7 @@ from typing import Any, NamedTuple, TypeVar, cast
 
 from ..errors import NotSent
 from ..pools import CLEANUP, Pool
-from ..scope import AWAITED, Awaited
+from ..scope import AWAITED, Awaited, Caller
 from ..steps import Notify, Pause, Signal, Steps, Switch
 
 T = TypeVar("T")
@@ -71,6 +71,12 @@ async def pause(seconds: float, signal: Signal | None) -> None:
             await woken.wait()
 
 
+def calling_task() -> Caller:
+    import asyncio
+
+    return Caller(threading.get_ident(), asyncio.current_task())
+
+
 async def _result_of(function: Callable[[], object]) -> object:
     value = function()
     return await value if inspect.isawaitable(value) else value
@@ -90,6 +96,7 @@ class AsyncCall:
         self._pool = pool
         self._called_at = time.monotonic()
         scope = scope or Awaited()
+        scope.caller = calling_task()
         self.cancelled = scope.cancelled
         self._context = contextvars.copy_context()
         self._context.run(AWAITED.set, scope)

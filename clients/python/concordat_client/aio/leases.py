@@ -11,7 +11,7 @@ from ..pools import Pool
 from ..state.leases import Lease, Lost
 from ..state.locks import Held
 from ..state.requests import TIMEOUT_SECONDS
-from .call import AsyncCall, pause
+from .call import AsyncCall, calling_task, pause
 from .methods import one_step
 
 T = TypeVar("T", bound=AbstractAsyncContextManager[Any])
@@ -46,6 +46,7 @@ class AsyncLease:
         await self._end(lambda: self._lease.revoke(timeout=timeout))
 
     async def __aenter__(self) -> AsyncLease:
+        self._lease.begin_block(calling_task())
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -70,6 +71,7 @@ class AsyncHeld:
         await self._lease.revoke(timeout=timeout)
 
     async def __aenter__(self) -> AsyncHeld:
+        await self._lease.__aenter__()
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -96,6 +98,7 @@ class Acquiring(Coroutine[Any, Any, T]):
 
     async def __aenter__(self) -> T:
         self._acquired = await self._acquiring
+        await self._acquired.__aenter__()
         return self._acquired
 
     async def __aexit__(self, *_: object) -> None:

@@ -133,7 +133,7 @@ class AsyncSwarm:
     ask = awaitable(Swarm.ask)
 
     async def close(self) -> None:
-        """Ends watches and waits, releases leases and locks, and closes idle connections. The client remains usable."""
+        """Closes the client like `Swarm.close`. It waits for the blocks and effects of other tasks too."""
         await AsyncCall(UNLIMITED).run(one_step(self._blocking.close), is_required=True)
 
     async def __aenter__(self) -> AsyncSwarm:

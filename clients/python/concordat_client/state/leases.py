@@ -13,9 +13,11 @@ from typing import Any, NamedTuple, Protocol, runtime_checkable
 from ..answers import Json
 from ..errors import SwarmError, VerificationError
 from ..moment import RESUME_CHECK_SECONDS, Moment, now
+from ..scope import Caller, current_caller
 from ..steps import Signal
 from .errors import StateError, refusal
 from .requests import TIMEOUT_SECONDS, check_seconds
+from .running_work import RUNNING_WAIT_SECONDS, RunningWork, Work, have_ended
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS
 
 TTL_SECONDS_MIN, TTL_SECONDS_MAX = 0.5, 86400
@@ -40,6 +42,8 @@ class Lost(Signal):
         self._ttl = ttl
         self._confirmed_at = now()
         self._pid = os.getpid()
+        self._has_ended = False
+        self.is_closing = False
 
     @property
     def left(self) -> float:
@@ -55,9 +59,23 @@ class Lost(Signal):
         """
         return os.getpid() != self._pid
 
+    @property
+    def has_ended(self) -> bool:
+        """Whether the lease must no longer be renewed."""
+        return self.is_set() and self._has_ended
+
     def postpone(self, sent_at: Moment) -> None:
-        if not self.is_set():
+        if not self.has_ended:
             self._confirmed_at = sent_at
+
+    def set(self) -> None:
+        self._has_ended = True
+        super().set()
+
+    def set_for_close(self) -> None:
+        """Tells the holder to stop, while the client still renews the lease."""
+        self.is_closing = True
+        super().set()
 
     def is_set(self) -> bool:
         if self.is_inherited:
@@ -94,6 +112,7 @@ class Lease:
         self.id, self.ttl = number, ttl
         self.lost: threading.Event = lost
         self._leases, self._lost, self._is_revoked = leases, lost, False
+        self._block: Work | None = None
 
     def revoke(self, *, timeout: float = TIMEOUT_SECONDS) -> None:
         """Ends the lease now, which deletes its keys and releases its locks.
@@ -104,15 +123,30 @@ class Lease:
         if not self._is_revoked and not self._lost.is_inherited:
             # Set `lost` first, because the next holder may start before the response arrives.
             self._lost.set()
-            self._leases.revoke(self.id, timeout)
-            self._is_revoked = True
+            try:
+                self._leases.revoke(self.id, timeout)
+                self._is_revoked = True
+            finally:
+                if self._block:
+                    self._leases.running.end(self._block)
 
     def abandon(self) -> None:
         """Tries to revoke the lease, for at most its ttl. Ignores errors, because the lease expires anyway."""
         with contextlib.suppress(SwarmError, VerificationError):
             self.revoke(timeout=min(self.ttl, TIMEOUT_SECONDS))
 
+    def begin_block(self, caller: Caller) -> None:
+        """Makes `close` wait until the lease is revoked. Raises LEASE_ENDED if `close` has come first."""
+        if self._block or self._is_revoked or self._lost.is_inherited:
+            return
+        # `close` marks the leases before it lists the running work, so it either sees this block or prevents it.
+        self._block = self._leases.running.begin(caller)
+        if self._lost.is_closing:
+            self._leases.running.end(self._block)
+            raise refusal("LEASE_ENDED", f"the client was closed before the block of lease {self.id} began")
+
     def __enter__(self) -> Lease:
+        self.begin_block(current_caller())
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -147,6 +181,7 @@ class Leases:
         self._renewing: set[Run] = set()
         # The number of leases that members have granted to this client.
         self.grants = 0
+        self.running = RunningWork()
 
     def grant(self, ttl: float, timeout: float) -> Lease:
         result, lost = self.request({"op": "grant"}, ttl, timeout)
@@ -190,13 +225,37 @@ class Leases:
             if refused.code != "LEASE_ENDED":
                 raise
 
-    def abandon_all(self) -> None:
-        """Marks all leases as lost and tries to revoke them. Leases that cannot be revoked in time expire."""
+    def close(self) -> None:
+        """Sets all `lost` events. Revokes the leases only after the running work, which may rely on any of them."""
         with self._changed:
-            kept, self._kept = self._kept, {}
+            kept = dict(self._kept)
+        for _, lost, _ in kept.values():
+            lost.set_for_close()
+        works = self.running.now()
+        deadline = time.monotonic() + RUNNING_WAIT_SECONDS
+        caller = current_caller()
+        others = {work for work in works if not work.is_blocked_by(caller)}
+        if others == works:
+            self._end_after(works, deadline, kept)
+            return
+        # A thread cannot start while the interpreter exits. The leases then expire.
+        with contextlib.suppress(RuntimeError):
+            threading.Thread(
+                target=self._end_after, args=(works, deadline, kept), name="concordat-close", daemon=True
+            ).start()
+        have_ended(others, deadline)
+
+    def _end_after(self, works: set[Work], deadline: float, leases: dict[int, _Kept]) -> None:
+        """Stops renewing the leases. They expire if the work outlasts the deadline, or if a revocation fails."""
+        is_idle = have_ended(works, deadline)
+        with self._changed:
+            kept = {number: self._kept.pop(number) for number in leases if number in self._kept}
             self._changed.notify_all()
         for _, lost, _ in kept.values():
             lost.set()
+        if not is_idle:
+            self.running.forget(works)
+            return
         deadline = time.monotonic() + TIMEOUT_SECONDS
         for number, (_, lost, _) in kept.items():
             with contextlib.suppress(SwarmError, VerificationError):
@@ -222,7 +281,7 @@ class Leases:
 
         with self._changed:
             while True:
-                self._kept = {number: kept for number, kept in self._kept.items() if not kept.lost.is_set()}
+                self._kept = {number: kept for number, kept in self._kept.items() if not kept.lost.has_ended}
                 own = {number: kept for number, kept in self._kept.items() if kept.run is run}
                 if not own:
                     self._renewing.remove(run)

@@ -47,6 +47,7 @@ class Held:
         self._lease.revoke(timeout=timeout)
 
     def __enter__(self) -> Held:
+        self._lease.__enter__()
         return self
 
     def __exit__(self, *_: object) -> None:

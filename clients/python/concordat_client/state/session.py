@@ -76,6 +76,7 @@ class Session:
         if genesis and key and is_key_given:
             self._run = KeyCheck(key, proofs, self._confirmer, self._requests.run).run
         self._leases = Leases(self._run, request_lifetime, keep_alive)
+        self.running = self._leases.running
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
         self.batch_bytes_max: int = genesis["batch_bytes_max"] if genesis else 0
         predecessor = genesis.get("predecessor") if genesis else None
@@ -128,7 +129,7 @@ class Session:
     def close(self) -> None:
         self.closings += 1
         self.ticket_feed.end_all(client_closed())
-        self._leases.abandon_all()
+        self._leases.close()
 
     def run(self, request: Json, timeout: float) -> Any:
         """Submits a request for ordering, and returns its result."""

@@ -127,6 +127,10 @@ class Attempt:
         self._has_store_failed = False
 
     def run(self, effect: Effect, takes_turns: bool = False) -> Steps[TicketedResult]:
+        with self._tickets._session().running.tracked():
+            return (yield from self._run(effect, takes_turns))
+
+    def _run(self, effect: Effect, takes_turns: bool) -> Steps[TicketedResult]:
         access = self._access
         pool = self._tickets._session().pools.of_store(self._store.id)
         yield Switch(pool)

@@ -1,13 +1,16 @@
 import type { Policy, Ticket, TicketBudget } from '@concordat/shared-state';
+import type { RunningWork } from '../state/running-work';
 import type { CallOptions } from '../state/types';
 import type { KeyLookup } from '../tickets/key-lookup';
 import type { TicketFeeds } from '../tickets/ticket-feeds';
 import type { TicketRequest } from '../tickets/types';
 
-/** The parts of a client that only the approval loop uses. */
+/** The parts of a client that only the approval loop and executors use. */
 export interface LoopParts {
   readonly feeds: TicketFeeds;
+  /** Aborts when the client begins to close. */
   readonly closed: AbortSignal;
+  readonly running: RunningWork;
   readonly keysOf: KeyLookup;
   /** The oldest protocol under which a ticket of this swarm may have been requested. */
   readonly firstProtocol: number;

@@ -4,7 +4,7 @@ import { pause, PAUSE_MS } from '../swarm/waiting';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { EffectError, type TicketStore } from '../tickets/ticket-store';
 import type { TicketRequest } from '../tickets/types';
-import { PRUNES, withTicket } from '../tickets/with-ticket';
+import { PRUNES, ticketedCall } from '../tickets/with-ticket';
 import type { Executor } from './action-call';
 import { endOfWait, isOutage } from './approval-loop';
 
@@ -26,7 +26,7 @@ export function storeExecutor<Result>(
     const own: { hasRun?: true; returned?: { readonly result: Result } } = {};
     const cost = (): number => Math.min(costMax ?? Infinity, ticket.cost_max);
     const config = { kind, store, resource, cost, reuse, [PRUNES]: true };
-    const call = withTicket({ tickets }, config, async (_: unknown, context) => {
+    const call = ticketedCall(tickets, config, async (_: unknown, context) => {
       if (signal?.aborted === true) throw new EffectError('no_effect', 'the call was cancelled');
       own.hasRun = true;
       own.returned = { result: await effect(context.ticket) };
@@ -49,5 +49,6 @@ export function storeExecutor<Result>(
       }
     }
   };
-  return { store, run };
+  const { running, closed } = tickets.loopParts;
+  return { store, run: (ticket, limits) => running.run(closed, () => run(ticket, limits)) };
 }

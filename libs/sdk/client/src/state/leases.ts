@@ -6,6 +6,7 @@ import { ageMs, type Moment, now, RESUME_CHECK_MS } from '../swarm/moment';
 import { TIMEOUT_MS, unlessAborted } from '../swarm/waiting';
 import { type Channel, order, callLimitsOf } from './channel';
 import { leftMs } from './members';
+import type { RunningWork } from './running-work';
 import { hasCode, StateError } from './state-error';
 import type { CallOptions, HeldLease } from './types';
 
@@ -91,8 +92,17 @@ export class Leases {
     this.revoking.add(settled);
   }
 
-  /** Revokes all leases. Never rejects. */
-  async close(): Promise<void> {
+  /**
+   * Revokes all leases when no function is running, because a function may rely on any of them. If a function outlasts
+   * the wait, the leases expire instead. Never rejects.
+   */
+  async close(running: RunningWork): Promise<void> {
+    if (!running.isIdle) {
+      for (const { id, ended } of this.kept.values())
+        ended.abort(new StateError('LEASE_ENDED', `lease ${id} is ending, because the client is closing`));
+      if (!(await running.waitUntilIdle()))
+        for (const lease of this.kept.values()) this.end(lease, 'is no longer renewed');
+    }
     for (const lease of this.kept.values()) void this.revoke(lease, {}).catch(() => undefined);
     if (this.revoking.size === 0) return;
     let timer: ReturnType<typeof setTimeout> | undefined;

@@ -12,6 +12,7 @@ import { type Channel, order, type Outcome, callLimitsOf } from './channel';
 import { Leases } from './leases';
 import { Locks } from './locks';
 import { assertReached, RevisionCheck } from './reached';
+import { RunningWork } from './running-work';
 import { checkedRequest, checkRevision, invalid } from './state-error';
 import type {
   CallOptions,
@@ -50,7 +51,10 @@ export class SwarmState {
   private readonly leases: Leases;
   private readonly locks: Locks;
 
-  constructor(private readonly channel: Channel) {
+  constructor(
+    private readonly channel: Channel,
+    private readonly running = new RunningWork(),
+  ) {
     this.leases = new Leases(channel, this.closing.signal);
     this.locks = new Locks(channel, this.leases, this.closing.signal);
   }
@@ -253,10 +257,11 @@ export class SwarmState {
   }
 
   /**
-   * Acquires a lock as `lock` does, runs `work`, releases the lock, and resolves with the result of `work`.
+   * Acquires a lock as `lock` does, runs `work`, releases the lock, and resolves with the result of `work`. If the
+   * client closes meanwhile, it aborts the lock's signal and waits for `work`.
    *
-   * @throws The error of `work`, or a {@link StateError} with the code `LEASE_ENDED` if the lock was lost before `work`
-   *   finished. Another holder may then have run at the same time.
+   * @throws The error of `work`, or a {@link StateError} with the code `LEASE_ENDED` if the signal aborted before `work`
+   *   finished. If the lock was lost, another holder may have run at the same time.
    * @example
    * ```ts
    * await swarm.state.withLock('deploy', ({ fence, signal }) => deploy({ fence, signal }), { waitMs: 60_000 });
@@ -270,7 +275,7 @@ export class SwarmState {
     if (typeof work !== 'function') throw invalid('work', 'must be a function: call withLock(name, work, options)');
     const lock = await this.lock(name, options);
     try {
-      const result = await work(lock);
+      const result = await this.running.run(this.closing.signal, () => work(lock));
       lock.signal.throwIfAborted();
       return result;
     } finally {
@@ -340,10 +345,10 @@ export class SwarmState {
     return this.order({ op: 'set_namespace', prefix, writers, readers: options.readers }, options);
   }
 
-  /** Ends all watches, and revokes all leases and locks. `SwarmClient.close` calls this for you. */
+  /** Ends all watches, leases and locks, as `SwarmClient.close` describes. That method calls this for you. */
   close(): Promise<void> {
     this.closing.abort(new SwarmError('the client is closed'));
-    return this.leases.close();
+    return this.leases.close(this.running);
   }
 
   private order<Op extends StateOperationName>(

@@ -94,7 +94,7 @@ export interface WatchOptions extends CallOptions {
 export interface HeldLease extends AsyncDisposal {
   /** The lease's id. */
   readonly id: number;
-  /** Aborts when the lease is lost or revoked. Its reason is a StateError with the code `LEASE_ENDED`. */
+  /** Aborts with the StateError `LEASE_ENDED` when the lease is lost or revoked, or the client begins to close. */
   readonly signal: AbortSignal;
   /** Returns the milliseconds for which the lease is certain to remain valid without a renewal, or 0 if it is lost. */
   leftMs(): number;
@@ -130,7 +130,7 @@ export interface HeldLock extends AsyncDisposal {
   readonly fence: number;
   /** The id of the lock's lease. */
   readonly lease: number;
-  /** Aborts when the lock is lost or released. Its reason is a StateError with the code `LEASE_ENDED`. */
+  /** Aborts with the StateError `LEASE_ENDED` when the lock is lost or released, or the client begins to close. */
   readonly signal: AbortSignal;
   /** Returns the milliseconds for which the lock is certain to remain held without a renewal, or 0 if it is lost. */
   leftMs(): number;

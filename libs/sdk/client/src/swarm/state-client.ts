@@ -53,10 +53,10 @@ export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions
       return { epoch, tableHash: hash };
     },
     call: (name, ...rest) => call(link, name, ...rest),
-    async close() {
-      await features.state.close();
-      closed.abort(new SwarmError('the client is closed'));
-      await link.close();
-    },
+    close: () =>
+      features.close(() => {
+        closed.abort(new SwarmError('the client is closed'));
+        return link.close();
+      }),
   };
 }

@@ -135,7 +135,7 @@ export class SwarmClient extends Closable {
   readonly clients: SwarmClients;
   /** Deploys, lists and removes applications (docs/applications.md). */
   readonly apps: SwarmApps;
-  private readonly createApp: StateFeatures['app'];
+  private readonly features: StateFeatures;
   private readonly closed = new AbortController();
   private readonly envelopes: Envelopes<Submitted> | undefined;
   private readonly unsigned: UnsignedProposals;
@@ -162,14 +162,14 @@ export class SwarmClient extends Closable {
     this.changes = features.changes;
     this.clients = features.clients;
     this.apps = features.apps;
-    this.createApp = features.app;
+    this.features = features;
     if (trust === undefined || access === undefined) return;
     const { proofs, submitter, nonces, confirmer } = access;
     this.proofs = proofs;
     this.envelopes = new Envelopes(trust.signer, trust.genesis.table, nonces, (envelope, terms) =>
       submitter.submit(envelope, terms),
     );
-    this.ownBallots = new SwarmBallots(link, trust, proofs, signal);
+    this.ownBallots = new SwarmBallots(link, trust, proofs, features.closing);
     this.confirmer = confirmer;
     if (parts.confirmsAtOnce === true) confirmer.start();
   }
@@ -199,7 +199,7 @@ export class SwarmClient extends Closable {
    * ```
    */
   app<Module extends AppModule = UntypedModule>(name: string): SwarmApp<Module> {
-    return this.createApp(name);
+    return this.features.app(name);
   }
 
   /**
@@ -276,7 +276,7 @@ export class SwarmClient extends Closable {
     void
   > {
     const f = this.proofs?.epochs.newest.f ?? 1;
-    return untilAny([signal, this.closed.signal], (ended) => followBatches(this.parts.link, after, f, ended));
+    return untilAny([signal, this.features.closing], (ended) => followBatches(this.parts.link, after, f, ended));
   }
 
   /**
@@ -290,7 +290,7 @@ export class SwarmClient extends Closable {
     events: readonly string[],
     { name = 'client', signal }: { readonly name?: string; readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<LiveFrame, void, void> {
-    return untilAny([signal, this.closed.signal], (ended) => followEvents(this.parts.link, name, events, ended));
+    return untilAny([signal, this.features.closing], (ended) => followEvents(this.parts.link, name, events, ended));
   }
 
   /**
@@ -367,11 +367,17 @@ export class SwarmClient extends Closable {
     return this.relayVote(vote, options);
   }
 
-  /** Ends this client's watches, revokes its leases and locks, and closes its connection. */
-  async close(): Promise<void> {
-    await this.state.close();
-    this.closed.abort(new SwarmError('the client is closed'));
-    await this.parts.link.close();
+  /**
+   * Ends this client's watches and waits, revokes its leases and locks, and closes its connection.
+   *
+   * If a function of `withLock` or a ticket's effect is running, the client first aborts the signals of its leases and
+   * locks, and waits up to 10 s while it renews them. If a function still runs then, the leases expire instead.
+   */
+  close(): Promise<void> {
+    return this.features.close(() => {
+      this.closed.abort(new SwarmError('the client is closed'));
+      return this.parts.link.close();
+    });
   }
 
   private ask(

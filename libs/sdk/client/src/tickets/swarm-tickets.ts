@@ -16,6 +16,7 @@ import type { LoopParts } from '../actions/loop-client';
 import { currentPolicy } from '../actions/replaced-approvers';
 import { type Channel, order } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
+import { RunningWork } from '../state/running-work';
 import { checkedRequest, checkRevision, invalid } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText } from './action-digest';
@@ -78,7 +79,10 @@ export class SwarmTickets {
   private readonly channel: Channel;
   private readonly senderFor: (options: CallOptions) => ArgumentsSender;
 
-  constructor(private readonly parts: TicketParts) {
+  constructor(
+    private readonly parts: TicketParts,
+    running = new RunningWork(),
+  ) {
     const trust = parts.checks?.trust;
     this.swarmId = trust && swarmId(trust.primitives.hash, trust.genesis);
     this.originId = trust && originId(trust.primitives.hash, trust.genesis);
@@ -96,6 +100,7 @@ export class SwarmTickets {
     this.loopParts = {
       feeds,
       closed: parts.closed,
+      running,
       keysOf: (policy, options) => lookUpKeys(parts, policy, options),
       firstProtocol: isFirst ? protocolOf(trust.genesis.table) : 0,
       protocol: () => (parts.checks === undefined ? 0 : protocolOf(parts.checks.proofs.epochs.newest.table)),

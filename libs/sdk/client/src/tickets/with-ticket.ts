@@ -365,6 +365,17 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
   config: WithTicketOptions<Arguments, Transaction>,
   effect: Effect<Arguments, Result, Transaction>,
 ): TicketedCall<Arguments, Result> {
+  const call = ticketedCall(tickets, config, effect);
+  const { running, closed } = tickets.loopParts;
+  return (ticket, args, options) => running.run(closed, () => call(ticket, args, options));
+}
+
+/** Like `withTicket`, but the caller must make the client's `close` wait for each call. */
+export function ticketedCall<Arguments, Result, Transaction = undefined>(
+  tickets: SwarmTickets,
+  config: WithTicketOptions<Arguments, Transaction>,
+  effect: Effect<Arguments, Result, Transaction>,
+): TicketedCall<Arguments, Result> {
   if (tickets.id === undefined) throw new TypeError('an executor needs the genesis of the swarm, and its own key');
   return async (ticket, args, options = {}) => {
     // Copy the arguments, so that the effect gets exactly the value that was checked against the ticket, even if the
