@@ -13,6 +13,7 @@ describe('approvals in Python', () => {
   it.each([
     ['accept pydantic models as arguments and as stored results', 'models'],
     ['bind a LangGraph tool call to its conversation, its tool and its generated values', 'tools'],
+    ['store no headers of an HTTP library, and the selected part of a result', 'results'],
   ])('%s', async (_, module) => {
     expect(await project.passedTests(module, python)).toBeGreaterThan(0);
   });

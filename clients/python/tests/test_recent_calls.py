@@ -55,7 +55,7 @@ class EqualKeys(unittest.TestCase):
         stack.enter_context(mock.patch.object(ApprovalSwarm, "run", self.run_once))
         self.printed = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
 
-    def run_once(self, call: ActionCall, effect: Pay) -> Any:
+    def run_once(self, call: ActionCall, effect: Pay, _: object) -> Any:
         yield from ()
         action = call.kind, call.key
         is_repeated = action in self.results

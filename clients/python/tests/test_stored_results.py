@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
+import functools
 import itertools
 import json
 import sqlite3
+from asyncio import sleep
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Any
 from unittest import TestCase, mock
 
+from concordat_client import EffectError, file_store, with_ticket
 from concordat_client.tickets.arguments import result_digest
-from concordat_client.tickets.outcomes import done
+from concordat_client.tickets.outcomes import done, read_result
 from concordat_client.tickets.record_check import with_check
 
 from .async_fakes import run
 from .test_ticket_executors import Executor
-from .ticket_fakes import started
+from .ticket_fakes import PAYMENT, started
 
 TOKEN = "hunter2"
 DAMAGES: list[Callable[[str], str]] = [
@@ -136,12 +139,12 @@ class LazyResults(Executor):
             self.assertEqual(self.pay(lambda *_: database.execute("SELECT 1"))["result"].fetchone(), (1,))
 
 
-class Headers(Mapping[str, str]):
+class Row(Mapping[str, str]):
     def __getitem__(self, name: str) -> str:
-        return TOKEN
+        return "cs_1"
 
     def __iter__(self) -> Iterator[str]:
-        return iter(["x-any-name"])
+        return iter(["session_id"])
 
     def __len__(self) -> int:
         return 1
@@ -149,49 +152,74 @@ class Headers(Mapping[str, str]):
 
 @dataclass
 class Client:
+    post: object
     token: str = TOKEN
-    session: object = None
 
 
 @dataclass
 class Payment:
     id: str
     held: object = None
-    settings: object = None
     _private: object = None
     quiet: object = field(default=None, repr=False)
 
 
 @dataclass
-class Request:
-    headers: dict[str, str]
+class RefusedError(Exception):
+    token: str = TOKEN
 
 
-@dataclass
-class Response:
-    status: int
-    text: str
-    request: Request
+class StoredTypes(TestCase):
+    def test_errors_and_records_with_a_function_are_omitted_at_any_depth(self) -> None:
+        for value in Client(print), Client(self.id), Client(functools.partial(print)), RefusedError():
+            for result, expected in (value, "null"), ({"id": 1, "by": [value]}, '{"id":1,"by":[null]}'):
+                stored = done(result, 0, started())
+                self.assertEqual(stored["result"], expected)
+                self.assertIn("omits objects that may hold credentials", stored["reason"])
 
-
-class Credentials(TestCase):
-    def test_objects_with_behaviour_are_not_stored(self) -> None:
+    def test_names_and_texts_do_not_matter(self) -> None:
+        data = {"session_id": "cs_1", "note": "Bearer bond"}
         results = [
-            {"id": "tr_1", "headers": Headers()},
-            Payment("tr_1", held=Client(session=object())),
-            Payment("tr_1", held=object(), settings={"token": TOKEN}, _private=TOKEN),
-            {"id": "tr_1", "status_code": 201, "request": {"headers": {"x-any-name": TOKEN}}},
-            Response(201, "tr_1", Request({"x-any-name": TOKEN})),
-            [Payment("tr_1", _private=Client())],
-            {"payment": Payment("tr_1", quiet={"token": TOKEN})},
+            {"status_code": 201, "request": {"headers": data}},
+            {"order": Payment("tr_1", _private=data, quiet=data)},
         ]
         for result in results:
-            stored = done(result, 0, started())
-            self.assertEqual(
-                ("tr_1" in stored["result"], TOKEN in str(stored), "reason" in stored), (True, False, True)
-            )
+            self.assertEqual(read_result(done(result, 0, started())), (result, ""))
+        self.assertEqual(read_result(done({"rows": [Row()]}, 0, started())), ({"rows": [dict(Row())]}, ""))
 
-    def test_records_of_data_and_the_rows_of_a_query_are_stored_whole(self) -> None:
-        for result in Payment("tr_1", held=Client(), _private="note"), [Headers()]:
-            stored = done(result, 0, started())
-            self.assertEqual((TOKEN in stored["result"], "reason" in stored), (True, False))
+    def test_a_record_loses_only_its_value_of_an_unsupported_type(self) -> None:
+        result, warning = read_result(done({"order": Payment("tr_1", object(), {"a": 1})}, 0, started()))
+        self.assertEqual(result, {"order": Payment("tr_1", None, {"a": 1})})
+        self.assertIn("JSON lacks: object", warning)
+
+
+class SelectedResults(Executor):
+    def protect(self, select: Any) -> Callable[[], Any]:
+        self.effect = mock.Mock(return_value=Payment("tr_1", TOKEN))
+        pay = with_ticket(self.swarm, kind="pay", store=self.store, stored_result=select)(self.effect)
+        return lambda: pay(5, PAYMENT)
+
+    def assert_done_once(self, *texts: str) -> None:
+        self.effect.assert_called_once()
+        self.assertEqual({each["outcome"] for each in self.finished}, {"done"})
+        files = [each.read_text() for each in self.folder.rglob("*") if each.is_file()]
+        self.assertNotIn(TOKEN, str([files, texts, self.finished]))
+
+    def test_a_repeated_call_returns_the_selected_part(self) -> None:
+        pay = self.protect(lambda payment: (payment.id,))
+        self.assertEqual([pay()["result"], pay()["result"]], [Payment("tr_1", TOKEN), ("tr_1",)])
+        self.assert_done_once()
+
+    def test_the_ticket_is_done_without_a_result_if_the_function_fails(self) -> None:
+        errors = ValueError(TOKEN), EffectError("no_effect", TOKEN)
+        for number, select in enumerate([*(mock.Mock(side_effect=each) for each in errors), lambda _: sleep(0)]):
+            self.use(file_store(self.folder / str(number)))
+            pay = self.protect(select)
+            with self.assertLogs("concordat_client") as logs:
+                self.assertEqual([pay()["result"], pay()["result"]], [Payment("tr_1", TOKEN), None])
+            self.assertIn("the function `stored_result` raised", logs.output[0])
+            self.assert_done_once(*logs.output)
+
+    def test_an_unusable_function_is_rejected_before_the_effect(self) -> None:
+        for select in "id", sleep:
+            self.assertRaisesRegex(TypeError, "stored_result: must be a plain function", self.protect, select)

@@ -44,29 +44,30 @@ export const STORED_RESULTS = [
   {
     name: 'stored-result-keeps-a-client',
     section: '15',
-    rule: 'A store keeps no object with behaviour.',
-    patches: [patch(JSON_FORM, 'if (!isOutermost || isLive(value))', 'if (isLive(value))')],
+    rule: 'A store keeps no instance that holds a function.',
+    patches: [patch(JSON_FORM, 'isLive(value) || isClient(value)', 'isLive(value)')],
     killers: [test(JSON_FORM, 'omits the credentials of a client in plain data')],
   },
   {
     name: 'stored-response-keeps-its-request',
     section: '15',
     rule: 'A store keeps only the status and the body of an HTTP response.',
-    patches: [patch(JSON_FORM, 'if (isResponse(value))', 'if (false)')],
-    killers: [test(JSON_FORM, 'omits the credentials of a response that is a plain object')],
+    patches: [patch(JSON_FORM, 'unlessThrown(() => isResponse(value))', 'false')],
+    killers: [test(JSON_FORM, 'omits the credentials of a response that holds its connection')],
   },
   {
-    name: 'plain-response-keeps-its-request',
+    name: 'failed-selection-loses-the-outcome',
     section: '15',
-    rule: 'A store does not keep the request of a response that is plain data.',
-    patches: [patch(JSON_FORM, 'return withoutRequest(value);', 'return undefined;')],
-    killers: [test(JSON_FORM, 'omits the credentials of a response without behaviour')],
-  },
-  {
-    name: 'stored-instance-keeps-a-token-in-its-url',
-    section: '15',
-    rule: 'A store keeps no nested instance whose URL holds a credential.',
-    patches: [patch(JSON_FORM, '!holdsCredential(String(value))', 'true')],
-    killers: [test(JSON_FORM, 'omits the credentials of a URL with a token')],
+    rule: 'An action that has run is done, also if the function that selects its stored result fails.',
+    patches: [
+      patch(
+        'client/tickets/outcomes',
+        'serialized(await storedResult(itemsOr(value) as Result))',
+        'Promise.resolve(storedResult(value)).then(serialized)',
+      ),
+    ],
+    killers: [
+      test('client/tickets/selected-results', 'leaves the ticket done, without a result, if the function rejects'),
+    ],
   },
 ];

@@ -97,7 +97,7 @@ export class Run {
         output.event({ event: 'started', ticket: id, fence, once: key }, `concordat: ticket ${id} has started`);
         return effect.run(args, ticket);
       },
-      this.parts.reuse,
+      { reuse: this.parts.reuse },
     );
     const run: Executor<void>['run'] = (ticket, options) => {
       // The exit code matters more than the report, so an outage must not delay it.

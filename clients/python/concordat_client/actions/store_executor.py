@@ -12,6 +12,7 @@ from ..tickets.approval_loop import PAUSE_MAX_SECONDS, is_outage
 from ..tickets.attempt import Action, Attempt, TicketedResult
 from ..tickets.client import Tickets
 from ..tickets.lazy_results import completed
+from ..tickets.outcomes import Selector
 from ..tickets.receipts import CLOCK_ERROR_SECONDS
 from ..tickets.store_access import StoreAccess
 from ..tickets.stores import TicketStore
@@ -20,9 +21,10 @@ from .action_call import ActionCall
 
 
 class StoreExecutor:
-    def __init__(self, store: TicketStore, effect: Callable[[], object]) -> None:
+    def __init__(self, store: TicketStore, effect: Callable[[], object], select: Selector | None = None) -> None:
         self.store = store
         self._effect = effect
+        self._select = select
         self._has_run = False
         self._returned: list[object] = []
 
@@ -36,10 +38,11 @@ class StoreExecutor:
         while True:
             wait = min(waiting.left, PAUSE_MAX_SECONDS)
             access = StoreAccess(self.store, tickets.origin_id, ticket["id"], waiting.timeout, wait)
+            attempt = Attempt(
+                tickets, access, action, CLOCK_ERROR_SECONDS, call.reuse, prunes=True, select=self._select
+            )
             try:
-                outcome = yield from Attempt(tickets, access, action, CLOCK_ERROR_SECONDS, call.reuse, prunes=True).run(
-                    self._run_effect
-                )
+                outcome = yield from attempt.run(self._run_effect)
                 # The effect may have run in an earlier attempt of this call, which could not report the outcome.
                 return {**outcome, "result": self._returned[0], "repeated": False} if self._returned else outcome
             except SwarmError as failed:

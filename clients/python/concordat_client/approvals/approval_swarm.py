@@ -25,6 +25,7 @@ from ..tickets.approval_loop import LoopOptions
 from ..tickets.attempt import TicketedResult
 from ..tickets.durable_files import make_folder
 from ..tickets.files import file_store
+from ..tickets.outcomes import Selector
 from ..tickets.stores import TicketStore
 from ..tickets.ticket_wait import TicketWait
 from ..user_folders import MOVE_STATE, keeping, setting, state_folder
@@ -70,9 +71,13 @@ class ApprovalSwarm:
         return approve_action(self.tickets, call, self._action_options(waits_for_votes=True), store)
 
     def run(
-        self, call: ActionCall, effect: Callable[[], object], waits_for_votes: bool = True
+        self,
+        call: ActionCall,
+        effect: Callable[[], object],
+        select: Selector | None = None,
+        waits_for_votes: bool = True,
     ) -> Steps[TicketedResult]:
-        executor = StoreExecutor(self._open_store(), effect)
+        executor = StoreExecutor(self._open_store(), effect, select)
         return run_action(self.tickets, call, executor, self._action_options(waits_for_votes))
 
     def warn(self, message: str) -> None:

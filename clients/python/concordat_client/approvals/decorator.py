@@ -80,7 +80,7 @@ def _run(call: Invocation, options: ApprovalOptions, effect: Function) -> Steps[
         remember_owner(swarm.tickets.swarm_id, call.action, call.owner)
         return call.apply(effect)
 
-    outcome = yield from swarm.run(call.action, run_effect)
+    outcome = yield from swarm.run(call.action, run_effect, options.get("stored_result"))
     if outcome["repeated"]:
         notify_of_other_owner(swarm.tickets.swarm_id, call.action, call.owner)
     return outcome
@@ -175,6 +175,8 @@ def require_approval(function: Function | None = None, /, **options: Unpack[Appr
         swarm: In place of `context`, a client with a genesis and a permanent key, or a local swarm's directory.
         store: The directory, `file_store` or `postgres_store` that records the runs. Default: a directory in the local
             swarm's directory, or else `~/.local/state/concordat/tickets`.
+        stored_result: Selects what the store keeps of a result, and so what a repeated call returns. It must not be an
+            `async def`. If it raises, the ticket is still `done`, with a warning and without a stored result.
         wait: The seconds to wait. Default: no limit. With 0, the call only checks.
         timeout: The seconds for each request to the swarm. Default: 30.
         on_waiting: Receives each ticket that waits for votes. The default prints how to vote on standard error.

@@ -12,6 +12,7 @@ from ..swarm import Swarm
 from ..tickets.answers import Ticket
 from ..tickets.approval import OnWaiting
 from ..tickets.arguments import check_identifier
+from ..tickets.outcomes import Selector, check_selector
 from ..tickets.stores import TicketStore
 
 
@@ -30,6 +31,7 @@ class ApprovalOptions(TypedDict, total=False):
     context: str | os.PathLike[str] | None
     swarm: Swarm | AsyncSwarm | str | os.PathLike[str] | None
     store: TicketStore | str | os.PathLike[str] | None
+    stored_result: Selector | None
     wait: float | None
     timeout: float | None
     on_waiting: OnWaiting | None
@@ -46,6 +48,7 @@ def check_options(kind: str, options: ApprovalOptions) -> None:
     if kind in ("", "<lambda>"):
         raise TypeError('kind: the function has no name, so pass an option such as kind="pay"')
     check_identifier("kind", kind)
+    check_selector(options.get("stored_result"))
     for name in "repeat", "reuse":
         if not isinstance(options.get(name), (bool, type(None))):
             raise TypeError(f"{name}: must be True or False")

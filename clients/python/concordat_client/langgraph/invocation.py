@@ -25,6 +25,7 @@ from ..scope import interruptible
 from ..steps import Steps, Switch, run_blocking
 from ..tickets.attempt import TicketedResult
 from ..tickets.effects import bridged
+from ..tickets.outcomes import selected_part
 from ..tickets.ticket_states import ticket_error
 from .call_lookup import CallLookup, ToolCall
 from .conversation import conversation_of
@@ -140,7 +141,7 @@ class Invocation:
             remember_owner(swarm.tickets.swarm_id, action, (self._tool,))
             return effect()
 
-        outcome = yield from swarm.run(action, run_effect, waits_for_votes=not self._pauses)
+        outcome = yield from swarm.run(action, run_effect, self._select, waits_for_votes=not self._pauses)
         # A default key names the conversation, so another tenant does not share it.
         if outcome["repeated"] and action.keyed_by == "user":
             notify_of_other_owner(swarm.tickets.swarm_id, action, (self._tool,))
@@ -149,6 +150,16 @@ class Invocation:
     def _keep(self, output: Any) -> dict[str, Any]:
         self._output = output
         return to_stored(output, self._id)
+
+    def _select(self, stored: dict[str, Any]) -> dict[str, Any]:
+        """Applies `stored_result` to the value of the tool's function. A handled error is stored as it is."""
+        select = self._gate.options.get("stored_result")
+        if select is None or not self._input.returned:
+            return stored
+        part = selected_part(select, self._input.returned[0])
+        if self._tool.response_format == "content_and_artifact" and isinstance(part, tuple):
+            return {**to_stored(part[0], self._id), "artifact": part[1]}
+        return to_stored(part, self._id)
 
     def _reply(self, outcome: TicketedResult) -> Any:
         if not outcome["repeated"]:

@@ -14,7 +14,7 @@ from pydantic_core import to_jsonable_python
 from ..actions.equal_tickets import is_same_json
 from ..state.errors import refusal
 from ..tickets.argument_types import in_order
-from ..tickets.lazy_results import Replay, completed, completed_in_task
+from ..tickets.lazy_results import completed, completed_in_task, items_or
 from ..tickets.records import declared_fields, is_record
 from .generated_values import Path, generated_paths, value_at
 
@@ -71,10 +71,6 @@ def _replaced(value: Any, path: Path, plain: object) -> Any:
     return getattr(value, "_make", tuple)(copied) if isinstance(value, tuple) else copied
 
 
-def _items_or(output: object) -> object:
-    return output.items if isinstance(output, Replay) else output
-
-
 class ToolInput:
     """The constructor raises the tool's validation error for an invalid input.
 
@@ -84,11 +80,13 @@ class ToolInput:
         shown: The JSON that approvers see.
         reparsed: The same JSON after a second parse.
         generated: The result of `generated_paths`.
+        returned: The value of the tool's function, which LangChain turns into text. Empty until it has returned.
     """
 
     def __init__(self, tool: BaseTool, given: Any, call_id: str | None) -> None:
         self._tool = tool
         self._call_id = call_id
+        self.returned: list[object] = []
         sent = self._named(given)
         self.injected = {name: given[name] for name in given if name not in sent} if isinstance(given, dict) else {}
         self.sent = to_jsonable_python(sent, fallback=lambda other: type(other).__name__)
@@ -118,14 +116,18 @@ class ToolInput:
         # a generator into text without running it.
         @functools.wraps(tool._run)
         def run(*args: Any, **kwargs: Any) -> object:
-            return _items_or(completed(tool._run(*args, **kwargs)))
+            return self._finish(tool._run(*args, **kwargs))
 
         @functools.wraps(tool._arun)
         async def async_run(*args: Any, **kwargs: Any) -> object:
-            return _items_or(completed(await completed_in_task(tool._arun(*args, **kwargs))))
+            return self._finish(await completed_in_task(tool._arun(*args, **kwargs)))
 
         vars(bound).update(_parse_input=lambda *_: self._parsed, _run=run, _arun=async_run)
         return bound
+
+    def _finish(self, output: object) -> object:
+        self.returned = [items_or(completed(output))]
+        return self.returned[0]
 
     def _parse(self, given: Any) -> Any:
         # The caller can modify its input during the wait, and the tool must still receive what the approvers saw.

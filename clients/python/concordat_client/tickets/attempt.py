@@ -28,7 +28,7 @@ from .ended_ticket import TicketedResult as TicketedResult
 from .ended_ticket import result_of_earlier, ticket_error
 from .ended_ticket import result_of_ended as result_of_ended
 from .lazy_results import completed
-from .outcomes import done, failed, no_effect, read_result, without_result
+from .outcomes import Selector, done, failed, no_effect, read_result, without_result
 from .own_failures import is_own_failure
 from .receipts import grant_error
 from .store_access import StoreAccess, store_failed
@@ -101,9 +101,11 @@ class Attempt:
         reuse: bool = False,
         prunes: bool = False,
         key: str = "",
+        select: Selector | None = None,
     ) -> None:
         """`key` is the ticket's key, or empty if the caller has passed only an id."""
         self._key = key
+        self._select = select
         self._markers = ActionMarkers(tickets, access, reuse)
         self._upkeep = StoreUpkeep(tickets, access, prunes)
         # The marker that this call's ticket claims before its effect.
@@ -255,7 +257,7 @@ class Attempt:
                 raise
             self._own = _Run(self._end_after(raised, ticket))
             return self._own.stored
-        stored = done(value, context.cost, ticket)
+        stored = done(value, context.cost, ticket, self._select)
         if self._store.rolls_back:
             stored["run"] = str(uuid.uuid4())
         self._own = _Run(stored if self._too_long is None else without_result(stored, self._too_long), value)

@@ -16,6 +16,7 @@ from .attempt import Action, Attempt, Effect
 from .attempt import EffectContext as EffectContext
 from .attempt import TicketedResult as TicketedResult
 from .effects import bridged, is_async, nestable
+from .outcomes import Selector, check_selector
 from .receipts import CLOCK_ERROR_SECONDS
 from .store_access import StoreAccess
 from .stores import TicketStore
@@ -73,6 +74,7 @@ def with_ticket(
     cost: Callable[[Any], int] | None = ...,
     clock_error: float = ...,
     reuse: bool = ...,
+    stored_result: Selector | None = ...,
 ) -> _Decorator: ...
 
 
@@ -86,6 +88,7 @@ def with_ticket(
     cost: Callable[[Any], int] | None = ...,
     clock_error: float = ...,
     reuse: bool = ...,
+    stored_result: Selector | None = ...,
 ) -> Callable[[Effect], AsyncTicketedCall]: ...
 
 
@@ -98,6 +101,7 @@ def with_ticket(
     cost: Callable[[Any], int] | None = None,
     clock_error: float = CLOCK_ERROR_SECONDS,
     reuse: bool = False,
+    stored_result: Selector | None = None,
 ) -> Any:
     """Decorates `effect(arguments, context)` so that it runs only with a granted ticket, and at most once per ticket.
 
@@ -114,6 +118,8 @@ def with_ticket(
         cost: Computes the cost from the arguments. A ticket with a lower `cost_max` does not start.
         clock_error: The seconds by which this machine's clock may be behind.
         reuse: If True, a new ticket may run although the store has run its kind and key before.
+        stored_result: Selects what the store keeps of a result, and so what a repeated call returns. It must not be an
+            `async def`. If it raises, the ticket is still `done`, with a warning and without a stored result.
 
     The decorated function raises StateError, with the effect's exception as `__cause__`. The code is that of a
     rejected `start`, or one of these:
@@ -136,6 +142,7 @@ def with_ticket(
     check_identifier("kind", kind)
     check_identifier("store", store.id)
     check_seconds("clock_error", clock_error)
+    check_selector(stored_result)
 
     client = swarm.blocking if isinstance(swarm, AsyncSwarm) else swarm
 
@@ -159,7 +166,7 @@ def with_ticket(
         action = Action(kind, resource(copied) if callable(resource) else resource, copied, salt, price)
         access = StoreAccess(store, client.tickets.origin_id, id_of(ticket), timeout, wait)
         key = ticket.get("key", "") if isinstance(ticket, dict) else ""
-        return Attempt(client.tickets, access, action, clock_error, reuse is True, key=key)
+        return Attempt(client.tickets, access, action, clock_error, reuse is True, key=key, select=stored_result)
 
     def decorate(effect: Effect) -> TicketedCall | AsyncTicketedCall:
         def call(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:

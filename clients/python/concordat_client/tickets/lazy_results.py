@@ -45,6 +45,11 @@ class Replay:
         self.close()
 
 
+def items_or(value: object) -> object:
+    """Returns the items of an iterator that `completed` has read, and any other value unchanged."""
+    return value.items if isinstance(value, Replay) else value
+
+
 def _is_lazy(value: object, kind: type) -> bool:
     """A file, an HTTP response and a database cursor are iterators too, over the output of work that has run."""
     if not isinstance(value, kind) or isinstance(value, Replay):

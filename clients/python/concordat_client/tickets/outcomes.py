@@ -5,14 +5,17 @@ from __future__ import annotations
 import contextlib
 import decimal
 import errno
+import inspect
 import json
 import math
 import numbers
+from collections.abc import Callable
 from typing import Any, cast
 
 from ..values import written
 from .answers import Ticket
 from .database_errors import sqlstate
+from .lazy_results import discard, items_or
 from .record_check import rechecked
 from .result_decoding import ResultDecoder
 from .result_encoding import ResultEncoder
@@ -24,6 +27,9 @@ RESULT_BYTES_MAX = 16 * 1024 * 1024
 # same text.
 NOT_STORED = "the result was not stored"
 REASON_BYTES_MAX = 512
+
+# The type of the option `stored_result`.
+Selector = Callable[[Any], object]
 
 
 def _reason(text: str) -> str:
@@ -68,6 +74,30 @@ def _add_result(stored: StoredOutcome, value: object) -> str | None:
     )
 
 
+def check_selector(select: object) -> None:
+    """Raises TypeError for an unusable `stored_result`, which would otherwise show only after the effect."""
+    if select is not None and (not callable(select) or inspect.iscoroutinefunction(select)):
+        raise TypeError("stored_result: must be a plain function that returns the part of a result to store")
+
+
+def selected_part(select: Selector, value: object) -> object:
+    """Applies the option `stored_result`. Raises TypeError if it returns an awaitable, which nothing awaits here."""
+    part = select(items_or(value))
+    if inspect.isawaitable(part):
+        discard(part)
+        raise TypeError("stored_result: returned an awaitable")
+    return part
+
+
+def _add_selected(stored: StoredOutcome, value: object, select: Selector) -> str | None:
+    """The warning does not quote the function's error, which may contain the secret that it had to omit."""
+    try:
+        part = selected_part(select, value)
+    except Exception:
+        return f"{NOT_STORED}: the function `stored_result` raised an exception or returned an awaitable"
+    return _add_result(stored, part)
+
+
 def read_result(stored: StoredOutcome) -> tuple[Any, str]:
     """Returns the stored result with its Python types, and the outcome's warning, which may be empty."""
     decoder = ResultDecoder()
@@ -99,11 +129,11 @@ def _cost_of(amount: Any, ticket: Ticket) -> tuple[int, str | None]:
     return cost, f"the charge {description} is not an integer from 0 to {cost_max}: {cost} was booked"
 
 
-def done(value: object, amount: object, ticket: Ticket) -> StoredOutcome:
+def done(value: object, amount: object, ticket: Ticket, select: Selector | None = None) -> StoredOutcome:
     """Returns the outcome of an effect that returned `value` and charged `amount`."""
     cost, cost_remark = _cost_of(amount, ticket)
     stored = StoredOutcome(outcome="done", cost=cost)
-    result_remark = _add_result(stored, value)
+    result_remark = _add_result(stored, value) if select is None else _add_selected(stored, value, select)
     return _with_remarks(stored, result_remark, cost_remark)
 
 

@@ -11,7 +11,6 @@ import inspect
 import ipaddress
 import pathlib
 import sys
-from collections.abc import Iterable
 from typing import Any
 
 
@@ -37,6 +36,16 @@ def is_text_class(cls: type) -> bool:
     )
 
 
+def is_http_headers(cls: type) -> bool:
+    """Returns whether the class is the mapping in which requests, httpx, urllib3 or aiohttp keeps headers."""
+    return (
+        _extends(cls, "CaseInsensitiveDict", "requests.structures")
+        or _extends(cls, "Headers", "httpx")
+        or _extends(cls, "HTTPHeaderDict", "urllib3._collections")
+        or _extends(cls, "CIMultiDictProxy", "multidict")
+    )
+
+
 def declared_fields(cls: Any) -> dict[str, Any]:
     if is_model(cls):
         return dict(cls.model_fields if hasattr(cls, "model_fields") else cls.__fields__)
@@ -54,19 +63,6 @@ def fields_of(record: object) -> dict[str, Any]:
     if fields.keys() & extra.keys():
         raise ValueError("has an extra field with the name of a declared field")
     return {**fields, **extra}
-
-
-def hidden_fields(record: object, names: Iterable[str]) -> set[str]:
-    """Returns the fields that are private, or that the class keeps out of its `repr` or its serialized form."""
-    declared = declared_fields(type(record))
-    settings = {name: getattr(field, "field_info", field) for name, field in declared.items()}
-    return {
-        name
-        for name in names
-        if name.startswith("_") != (name == "__root__")
-        or not getattr(settings.get(name), "repr", True)
-        or getattr(settings.get(name), "exclude", None) is True
-    }
 
 
 def _is_data(cls: type, name: str) -> bool:

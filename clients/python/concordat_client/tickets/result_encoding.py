@@ -6,26 +6,23 @@ A shape is None for plain JSON. Otherwise, it has a `type`, and for a container 
 from __future__ import annotations
 
 import base64
-import collections
 import datetime
 import decimal
 import enum
+import functools
+import inspect
 import math
 import numbers
-import types
 import uuid
 from collections.abc import Mapping
 from typing import Any, Optional
 
 from ..values import written
 from .lazy_results import Replay
-from .records import fields_of, hidden_fields, is_record, is_text_class, unset_fields
+from .records import fields_of, is_http_headers, is_record, is_text_class, unset_fields
 
 Shape = Optional[dict[str, Any]]
 Encoded = tuple[Any, Shape]
-
-_SEQUENCES = (list, tuple, set, frozenset)
-_MAPPINGS = (dict, types.MappingProxyType, collections.UserDict, collections.ChainMap)
 
 
 def _class_shape(kind: str, value: object) -> dict[str, Any]:
@@ -51,37 +48,28 @@ def _scalar(value: object) -> Encoded | None:
     return (str(value), _class_shape("text", value)) if is_text_class(type(value)) else None
 
 
-def _has_fields(value: object) -> bool:
-    return isinstance(value, Mapping) or is_record(type(value))
+def _is_omitted(value: object) -> bool:
+    """Returns True for the objects that hold credentials, although they are mappings or records.
 
-
-def _is_foreign(value: object) -> bool:
-    """Returns True for an object that is not data, such as a session, a function, or a library's class for headers."""
-    if isinstance(value, (_SEQUENCES, _MAPPINGS, enum.Enum, numbers.Number)) or is_record(type(value)):
-        return False
-    return not hasattr(type(value), "get_secret_value") and _scalar(value) is None
-
-
-def _is_request(name: object, field: object, owner: Mapping[Any, Any]) -> bool:
-    """Returns whether a field is the request that an HTTP response has attached, with its headers."""
-    if name not in ("request", "req", "config") or not _has_fields(field):
-        return False
-    has_status = isinstance(owner.get("status_code", owner.get("status")), int)
-    return has_status and "headers" in (field if isinstance(field, Mapping) else fields_of(field))
+    The clients of SDKs keep a function in a field. Responses and streams are of unsupported types, and become None too.
+    """
+    if not is_record(type(value)):
+        return is_http_headers(type(value))
+    return isinstance(value, BaseException) or any(
+        inspect.isroutine(each) or isinstance(each, functools.partial) for each in fields_of(value).values()
+    )
 
 
 class ResultEncoder:
-    """Encodes one result. `changed` and `omitted` collect the names of the types that it could not preserve.
+    """Encodes one result by the types of its values, and never by their names or texts.
 
-    Objects with behaviour, such as clients and the settings of a request, hold credentials under any name. If the
-    effect has returned one, alone or in a list, it keeps its public fields that hold no other object. Anywhere else,
-    it may be a client, and is left out.
+    `changed` and `omitted` collect the names of the types that it could not preserve.
     """
 
     def __init__(self) -> None:
         self.changed: set[str] = set()
         self.omitted: set[str] = set()
-        self._ancestors: dict[int, object] = {}
+        self._ancestors: set[int] = set()
 
     def encode(self, value: object) -> Encoded:
         if isinstance(value, enum.Enum):
@@ -92,42 +80,27 @@ class ResultEncoder:
         if id(value) in self._ancestors:
             self.changed.add("cycle")
             return None, None
-        self._ancestors[id(value)] = value
+        self._ancestors.add(id(value))
         encoded = self._container(value)
-        del self._ancestors[id(value)]
+        self._ancestors.remove(id(value))
         return encoded
 
     def _container(self, value: object) -> Encoded:
         if isinstance(value, Replay):
             self.changed.add("iterator")
             return self._sequence(value.items)
-        if isinstance(value, _SEQUENCES):
+        if _is_omitted(value):
+            self.omitted.add(type(value).__name__)
+            return None, None
+        if isinstance(value, (list, tuple, set, frozenset)):
             return self._sequence(value)
-        if isinstance(value, _MAPPINGS) or (isinstance(value, Mapping) and self._is_outermost()):
+        if isinstance(value, Mapping):
             return self._mapping(value)
         if is_record(type(value)):
-            return self._record(value)
+            plain, shape = self._mapping(fields_of(value))
+            return plain, {**(shape or {}), **_class_shape("record", value), "unset": unset_fields(value)}
         self.changed.add(type(value).__name__)
         return str(value) if isinstance(value, numbers.Number) else None, None
-
-    def _is_outermost(self) -> bool:
-        parents = list(self._ancestors.values())[:-1]
-        return not parents or (len(parents) == 1 and isinstance(parents[0], (_SEQUENCES, Replay)))
-
-    def _record(self, record: object) -> Encoded:
-        fields = fields_of(record)
-        hidden = hidden_fields(record, fields)
-        if not any(map(_is_foreign, fields.values())):
-            omitted = {name for name in hidden if _has_fields(fields[name])}
-        elif self._is_outermost():
-            omitted = hidden | {name for name, each in fields.items() if _has_fields(each) or _is_foreign(each)}
-        else:
-            self.omitted.add(type(record).__name__)
-            return None, None
-        if omitted:
-            self.omitted.add(type(record).__name__)
-        plain, shape = self._mapping({**fields, **dict.fromkeys(omitted)})
-        return plain, {**(shape or {}), **_class_shape("record", record), "unset": unset_fields(record)}
 
     def _sequence(self, value: Any) -> Encoded:
         encoded = [self.encode(each) for each in value]
@@ -150,10 +123,6 @@ class ResultEncoder:
                 continue
             if key_shape or not isinstance(key, str):
                 keys[name] = [plain_key, key_shape]
-            if _is_request(name, each, value):
-                self.omitted.add(type(each).__name__)
-                plain[name] = None
-                continue
             plain[name], shape = self.encode(each)
             if shape:
                 items[name] = shape

@@ -70,7 +70,8 @@ export class ToolExecutor implements Executor<Reply | null> {
   run(ticket: Ticket, { timeoutMs }: Parameters<Run>[1]): ReturnType<Run> {
     const { tickets, request, reuse } = this.parts;
     this.signal.throwIfAborted();
-    const executor = storeExecutor(tickets, request, this.store, (started) => this.runTool(started, timeoutMs), reuse);
+    const effect = (started: Ticket): Promise<Reply> => this.runTool(started, timeoutMs);
+    const executor = storeExecutor(tickets, request, this.store, effect, { reuse });
     // Without a wait, an outage of the swarm does not hold back a result.
     return executor.run(ticket, { timeoutMs, waitMs: 0 });
   }

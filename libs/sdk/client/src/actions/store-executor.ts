@@ -4,7 +4,7 @@ import { pause, PAUSE_MS } from '../swarm/waiting';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { EffectError, type TicketStore } from '../tickets/ticket-store';
 import type { TicketRequest } from '../tickets/types';
-import { PRUNES, ticketedCall } from '../tickets/with-ticket';
+import { PRUNES, ticketedCall, type WithTicketOptions } from '../tickets/with-ticket';
 import type { Executor } from './action-call';
 import { endOfWait, isOutage } from './approval-loop';
 
@@ -17,7 +17,7 @@ export function storeExecutor<Result>(
   request: TicketRequest,
   store: TicketStore,
   effect: (ticket: Ticket) => Result | Promise<Result>,
-  reuse?: boolean,
+  { reuse, storedResult }: Pick<WithTicketOptions<unknown, undefined, Result>, 'reuse' | 'storedResult'> = {},
 ): Executor<Result> {
   const { kind, resource = '', salt, costMax } = request;
   const run: Executor<Result>['run'] = async (ticket, { waitMs, timeoutMs, signal }) => {
@@ -25,7 +25,7 @@ export function storeExecutor<Result>(
     const pauseMs = (): number => Math.max(0, Math.min(endMs - performance.now(), PAUSE_MS.most));
     const own: { hasRun?: true; returned?: { readonly result: Result } } = {};
     const cost = (): number => Math.min(costMax ?? Infinity, ticket.cost_max);
-    const config = { kind, store, resource, cost, reuse, [PRUNES]: true };
+    const config = { kind, store, resource, cost, reuse, storedResult, [PRUNES]: true };
     const call = ticketedCall(tickets, config, async (_: unknown, context) => {
       if (signal?.aborted === true) throw new EffectError('no_effect', 'the call was cancelled');
       own.hasRun = true;

@@ -1,13 +1,15 @@
 import { endOfWait } from '../actions/approval-loop';
+import { checkStoredResult } from '../tickets/outcomes';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
-import type { AwaitApprovalOptions } from '../tickets/types';
+import type { AwaitApprovalOptions, StoredResultOptions } from '../tickets/types';
 
 /** A value, or a function that computes it from the arguments of a call. */
 export type PerCall<Arguments extends unknown[], Value> = Value | ((...args: Arguments) => Value);
 
 /** The options of `requireApproval`. */
-export interface RequireApprovalOptions<Arguments extends unknown[]> extends AwaitApprovalOptions {
+export interface RequireApprovalOptions<Arguments extends unknown[], Result = unknown>
+  extends AwaitApprovalOptions, StoredResultOptions<Result> {
   /**
    * The kind of ticket, which selects the policy. Each function needs its own kind. Default: the function's name. Its
    * tickets are then bound to its source text, and another version of the function cannot use them.
@@ -49,13 +51,13 @@ export interface RequireApprovalOptions<Arguments extends unknown[]> extends Awa
 
 const NAMES: readonly string[] = [
   ...['kind', 'key', 'repeat', 'reuse', 'cost', 'resource', 'purpose', 'again'],
-  ...['context', 'swarm', 'store', 'waitMs', 'timeoutMs', 'signal', 'onWaiting'],
+  ...['context', 'swarm', 'store', 'storedResult', 'waitMs', 'timeoutMs', 'signal', 'onWaiting'],
 ];
 
 /** Throws a TypeError or RangeError for unusable options. A misspelt `key` or `cost` would remove a protection. */
 export function checkOptions<Arguments extends unknown[]>(
   kind: string,
-  options: RequireApprovalOptions<Arguments>,
+  options: RequireApprovalOptions<Arguments, never>,
 ): void {
   const unknown = Object.keys(options).find((name) => !NAMES.includes(name));
   if (unknown !== undefined) throw new TypeError(`${unknown}: unknown option; the options are ${NAMES.join(', ')}`);
@@ -68,6 +70,7 @@ export function checkOptions<Arguments extends unknown[]>(
   if (options.repeat === true && options.key !== undefined)
     throw new TypeError('repeat: makes each call a new action, so it cannot be combined with `key`');
   endOfWait(options.waitMs);
+  checkStoredResult(options);
   if (options.context !== undefined && options.swarm !== undefined)
     throw new TypeError('context: pass either `context` or `swarm`, not both');
   const { swarm, store } = options as {

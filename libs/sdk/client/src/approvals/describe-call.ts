@@ -15,7 +15,7 @@ import type { PerCall, RequireApprovalOptions } from './approval-options';
 export function describeCall<Arguments extends unknown[]>(
   kind: string,
   fn: (...args: Arguments) => unknown,
-  options: RequireApprovalOptions<Arguments>,
+  options: RequireApprovalOptions<Arguments, never>,
   given: Arguments,
 ): { readonly call: ActionCall; readonly copy: () => Arguments } {
   const keyedBy = options.repeat === true ? 'call' : options.key === undefined ? 'default' : 'user';

@@ -31,7 +31,7 @@ export const instanceOf = ({ source, receiver }: Code): object | undefined =>
 export function checkSameCallee<Arguments extends unknown[]>(
   swarmId: string | undefined,
   request: TicketRequest,
-  options: RequireApprovalOptions<Arguments>,
+  options: RequireApprovalOptions<Arguments, never>,
   { source, receiver }: Code,
 ): void {
   const { kind } = request;

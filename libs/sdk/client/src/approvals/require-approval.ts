@@ -27,7 +27,7 @@ export interface ProtectedFunction<Arguments extends unknown[], Result> {
   /** Waits for approval and resolves with the ticket, but does not run the function. */
   readonly request: (...args: Arguments) => Promise<Ticket>;
   /** Returns the same function with other options, as in `pay.with({ waitMs: 0 })(payment)`. */
-  readonly with: (options: RequireApprovalOptions<Arguments>) => ProtectedFunction<Arguments, Result>;
+  readonly with: (options: RequireApprovalOptions<Arguments, Result>) => ProtectedFunction<Arguments, Result>;
 }
 
 /** The option with which an adapter replaces the wrapper's own choice of what identifies a call. */
@@ -35,7 +35,7 @@ const IDENTITY = Symbol.for('concordat.identity');
 /** The option with which an adapter names its tool, which it wraps in a new function for each call. */
 const TOOL = Symbol.for('concordat.tool');
 
-type Options<Arguments extends unknown[]> = RequireApprovalOptions<Arguments> & {
+type Options<Arguments extends unknown[], Result> = RequireApprovalOptions<Arguments, Result> & {
   readonly [IDENTITY]?: Partial<Omit<ActionCall, 'request'>>;
   readonly [TOOL]?: object;
 };
@@ -94,7 +94,7 @@ const minifiedWarning = (kind: string): string =>
 
 function protect<Arguments extends unknown[], Result>(
   fn: (...args: Arguments) => Result | PromiseLike<Result>,
-  options: Options<Arguments>,
+  options: Options<Arguments, Result>,
   identity: Caller | undefined,
 ): ProtectedFunction<Arguments, Result> {
   const { kind = fn.name } = options;
@@ -128,7 +128,7 @@ function protect<Arguments extends unknown[], Result>(
         rememberOwner(tickets.swarmId, call.request, owner);
         return insideTicket(ticket, async () => completed(await fn.apply(receiver, copy())));
       };
-      const executor = storeExecutor(tickets, call.request, await openStore(), effect, call.reuse);
+      const executor = storeExecutor(tickets, call.request, await openStore(), effect, options);
       const outcome = await runAction(tickets, call, executor, waiting);
       // An adapter's default key names the conversation, so another tenant does not share it.
       if (outcome.repeated && (options[TOOL] === undefined || call.keyedBy === 'user'))
@@ -152,7 +152,7 @@ function protect<Arguments extends unknown[], Result>(
         approveAction(tickets, call, waiting, await openStore().catch(() => undefined)),
       );
     },
-    with(changed: RequireApprovalOptions<Arguments>): ProtectedFunction<Arguments, Result> {
+    with(changed: RequireApprovalOptions<Arguments, Result>): ProtectedFunction<Arguments, Result> {
       const defined = Object.entries(changed).filter(([, value]) => value !== undefined);
       const replaced = (changed.key !== undefined || changed.repeat === true) && { key: undefined, repeat: undefined };
       const moved = (changed.context ?? changed.swarm) !== undefined && { context: undefined, swarm: undefined };
@@ -182,7 +182,7 @@ function protect<Arguments extends unknown[], Result>(
 export function requireApproval<Arguments extends unknown[], Result>(
   fn: (...args: Arguments) => Result | PromiseLike<Result>,
   // The indexed type makes TypeScript infer the arguments from `fn` alone. `NoInfer` would need TypeScript 5.4.
-  options: [RequireApprovalOptions<Arguments>][Arguments extends unknown ? 0 : never] = {},
+  options: [RequireApprovalOptions<Arguments, Result>][Arguments extends unknown ? 0 : never] = {},
 ): ProtectedFunction<Arguments, Result> {
   if (typeof fn !== 'function' || (isGeneratorFunction as (value: unknown) => boolean)(fn))
     throw new TypeError('the first argument must be a function that returns a value or a promise, and not a generator');

@@ -79,7 +79,7 @@ function withNote({ type, value }: ModelOutput, text: string): ModelOutput {
  */
 export function requireApproval<Tool extends object>(
   tool: Tool,
-  options: ToolApprovalOptions<InputOf<Tool>> & { readonly kind: string },
+  options: ToolApprovalOptions<InputOf<Tool>, never> & { readonly kind: string },
 ): Tool {
   if (typeof (tool as Partial<SdkTool> | undefined)?.execute !== 'function')
     throw new TypeError('the first argument must be an AI SDK tool that has an execute function');

@@ -72,13 +72,18 @@ async function runCall(
 ): Promise<unknown> {
   const toolCallId = config?.toolCall?.id;
   let output: unknown;
-  async function effect(input: unknown): Promise<StoredOutput> {
-    output = await inEffect.run(true, () => outputOf(tool, input, events, config));
-    const [content, artifact] = hasArtifact(tool) && Array.isArray(output) ? (output as unknown[]) : [output];
+  function storedForm(value: unknown): StoredOutput {
+    const [content, artifact] = hasArtifact(tool) && Array.isArray(value) ? (value as unknown[]) : [value];
     return toStored(internals.itemsOr(content), artifact, call.id);
   }
+  async function effect(input: unknown): Promise<StoredOutput> {
+    output = await inEffect.run(true, () => outputOf(tool, input, events, config));
+    return storedForm(output);
+  }
+  const { storedResult } = gate.options;
+  const select = storedResult && (async () => storedForm(await storedResult(internals.itemsOr(output))));
   try {
-    const outcome = await gate.run(call, effect, config?.signal);
+    const outcome = await gate.run(call, effect, config?.signal, select);
     if (!outcome.repeated) return output;
     // Without a tool call id, the result goes to a program, which expects the tool's own result type.
     const stored = outcome.result as StoredOutput | null;
@@ -171,7 +176,7 @@ const definitions = (owner: unknown, name: string): number =>
  */
 export function requireApproval<Tool extends { readonly name: string; readonly schema: unknown }>(
   tool: Tool,
-  options?: ToolApprovalOptions<InputOf<Tool>>,
+  options?: ToolApprovalOptions<InputOf<Tool>, never>,
 ): Tool {
   // A tool that overrides `invoke` could act without calling `_call`, and so without approval.
   if (definitions(tool, '_call') === 0 || definitions(tool, 'invoke') !== 1)

@@ -152,7 +152,7 @@ async function runCall(
  */
 export function requireApproval<Tool extends { readonly type: 'function'; readonly name: string }>(
   tool: Tool,
-  options?: ToolApprovalOptions<InputOf<Tool>>,
+  options?: ToolApprovalOptions<InputOf<Tool>, never>,
 ): Tool {
   if (typeof (tool as Partial<FunctionTool> | undefined)?.invoke !== 'function')
     throw new TypeError("the first argument must be the result of the Agents SDK's tool()");

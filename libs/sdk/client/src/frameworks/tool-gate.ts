@@ -12,8 +12,8 @@ import type { ToolCall } from './tool-call';
 import { type ToolIdentity, toolIdentity } from './tool-identity';
 
 /** The options of an adapter's `requireApproval`. Functions such as `key` and `cost` receive the tool's input. */
-export interface ToolApprovalOptions<Input> extends Omit<
-  RequireApprovalOptions<[Input]>,
+export interface ToolApprovalOptions<Input, Output = unknown> extends Omit<
+  RequireApprovalOptions<[Input], Output>,
   'kind' | 'key' | 'repeat' | 'again'
 > {
   /**
@@ -77,7 +77,7 @@ export class ToolGate implements ProtectedTool {
   constructor(
     private readonly tool: object,
     name: string,
-    options: ToolApprovalOptions<never> = {},
+    options: ToolApprovalOptions<never, never> = {},
     entry?: (...args: never[]) => unknown,
   ) {
     if (gateOf(tool) !== undefined) throw new TypeError('the tool already requires approval: wrap it only once');
@@ -123,14 +123,18 @@ export class ToolGate implements ProtectedTool {
     }
   }
 
-  /** Waits for any missing votes, and runs the effect at most once with a copy of the approved input. */
+  /**
+   * Waits for any missing votes, and runs the effect at most once with a copy of the approved input. An effect that does
+   * not return the tool's own output needs its own `storedResult`.
+   */
   async run<Result>(
     call: ToolCall,
     effect: (input: unknown) => Result | Promise<Result>,
     signal?: AbortSignal,
+    storedResult = this.options.storedResult,
   ): Promise<TicketedResult<Result>> {
     const outcome = await this.withAction(call, signal, (action) =>
-      this.protect(action, effect, { signal }).run(action.input),
+      this.protect(action, effect, { signal }).with({ storedResult }).run(action.input),
     );
     // Not every result can carry a note: a program or an output schema may require the tool's own type.
     if (outcome.repeated)

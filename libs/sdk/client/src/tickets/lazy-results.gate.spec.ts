@@ -16,6 +16,7 @@ beforeEach(() => {
   scene = new TicketScene();
   states = [];
   jest.spyOn(process, 'emitWarning').mockReturnValue();
+  jest.spyOn(process.stderr, 'write').mockReturnValue(true);
 });
 afterEach(() => {
   jest.restoreAllMocks();

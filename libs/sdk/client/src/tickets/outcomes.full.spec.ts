@@ -71,8 +71,8 @@ describe('the return value of an approved action run by withTicket', () => {
     expect(await pay()).toEqual({ result: stored, ticket: scene.now(ticket), repeated: true });
   });
 
-  it('is stored up to a size of 16 MiB', () => {
-    expect(done('x'.repeat(16 * MIB - 2), 0, ticket).result?.length).toBe(16 * MIB);
+  it('is stored up to a size of 16 MiB', async () => {
+    expect((await done('x'.repeat(16 * MIB - 2), 0, ticket)).result?.length).toBe(16 * MIB);
   });
 
   it.each<[string, () => unknown]>([

@@ -3,6 +3,7 @@ import { itemsOr } from './lazy-results';
 import { rechecked } from './record-check';
 import { resultJson } from './result-json';
 import type { StoredOutcome } from './ticket-store';
+import type { StoredResultOptions } from './types';
 
 /** The maximum size of a stored result's JSON text. */
 const RESULT_BYTES_MAX = 16 * 1024 * 1024;
@@ -25,11 +26,16 @@ function remarks(...texts: readonly (string | undefined)[]): Pick<StoredOutcome,
   return reason === '' ? {} : { reason };
 }
 
+interface StoredResult {
+  readonly result?: string;
+  readonly remark?: string;
+}
+
 /**
  * Serializes the effect's return value for the store. Never throws: the effect has already happened, so its outcome
  * must be recorded even if the value cannot be serialized.
  */
-function storedResult(value: unknown): { readonly result?: string; readonly remark?: string } {
+function serialized(value: unknown): StoredResult {
   const data = itemsOr(value);
   const changed = new Set(data === value ? [] : ['iterator']);
   const omitted = new Set<string>();
@@ -46,6 +52,22 @@ function storedResult(value: unknown): { readonly result?: string; readonly rema
     changed.size > 0 && `the stored result differs in values that JSON lacks: ${[...changed].join(', ')}`,
   ];
   return { result, remark: remark.filter(Boolean).join('; ') };
+}
+
+/** Applies the option `storedResult`. Its error is not quoted, because it may contain the secret that it had to omit. */
+async function selected<Result>(value: Result, { storedResult }: StoredResultOptions<Result>): Promise<StoredResult> {
+  if (storedResult === undefined) return serialized(value);
+  try {
+    return serialized(await storedResult(itemsOr(value) as Result));
+  } catch {
+    return { remark: `${NOT_STORED}: the function \`storedResult\` threw an error` };
+  }
+}
+
+/** Throws a TypeError for an unusable `storedResult`, which would otherwise show only after the effect. */
+export function checkStoredResult({ storedResult }: StoredResultOptions<never>): void {
+  if (!['function', 'undefined'].includes(typeof storedResult))
+    throw new TypeError('storedResult: must be a function that returns the part of a result to store');
 }
 
 /**
@@ -66,9 +88,14 @@ function costOf(
   return { cost, remark: `the charge ${description} is not an integer from 0 to ${costMax}: ${cost} was booked` };
 }
 
-/** Returns the outcome of an effect that returned `value` and charged `amount`. */
-export function done(value: unknown, amount: unknown, ticket: Ticket): StoredOutcome {
-  const { remark, ...result } = storedResult(value);
+/** Returns the outcome of an effect that returned `value` and charged `amount`. Never rejects. */
+export async function done<Result>(
+  value: Result,
+  amount: unknown,
+  ticket: Ticket,
+  options: StoredResultOptions<Result> = {},
+): Promise<StoredOutcome> {
+  const { remark, ...result } = await selected(value, options);
   const charge = costOf(amount, ticket);
   return { outcome: 'done', ...result, cost: charge.cost, ...remarks(remark, charge.remark) };
 }

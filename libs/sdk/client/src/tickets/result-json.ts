@@ -1,20 +1,13 @@
 import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
+import { unlessThrown } from '@concordat/protocol';
 
-// Decides which parts of an effect's return value a store keeps. Objects with behaviour, such as clients, sockets and
-// the settings of a request, hold credentials, so only data is kept.
+// A store keeps the JSON form of an effect's return value, except for three types of objects that hold credentials
+// (specification 20.5). No rule can tell a token from an order's id by its name or text, so neither matters.
 
 /** The fields of an HTTP response that are kept. The others describe the request and the session. */
 const RESPONSE_FIELDS = ['status', 'statusCode', 'statusText', 'ok', 'data', 'body'];
-/** The fields in which HTTP libraries attach a request to its response. */
-const REQUEST_FIELDS = ['request', 'req', 'config'];
-/** Matches the names of fields and query parameters that may hold a credential. */
-const CREDENTIAL_NAME =
-  /^_(?!id$)|key(?!word)|token|secret|pass(?!enger)|auth(?!or(?!i[sz]))|cred(?!it)|cookie|jwt|bearer|header|session|dsn|connection/i;
-/** Matches a URL with a user or a password, and the value of an Authorization header. */
-const CREDENTIAL_TEXT = /:\/\/[^\s/?#]*@|\bBearer \S+$/m;
-const QUERY_NAMES = /(?<=[?&#;])[\w.-]+(?==)/g;
-const VALUE_DEPTH_MAX = 8;
+const WEB_STREAMS = ['ReadableStream', 'WritableStream', 'TransformStream'];
 
 type Fields = Record<string, unknown>;
 
@@ -36,67 +29,50 @@ function classesOf(value: object): object[] {
   return prototype === null || Object.getPrototypeOf(prototype) === null ? [] : [prototype, ...classesOf(prototype)];
 }
 
-const declaresMethods = (prototype: object): boolean =>
-  Object.entries(Object.getOwnPropertyDescriptors(prototype)).some(
-    ([name, { value }]) => name !== 'constructor' && isFunction(value),
+const hasMethods = (value: object): boolean =>
+  classesOf(value).some((prototype) =>
+    Object.entries(Object.getOwnPropertyDescriptors(prototype)).some(
+      ([name, field]) => name !== 'constructor' && isFunction(field.value),
+    ),
   );
 
-const isCollection = (value: object): boolean =>
-  Array.isArray(value) || ArrayBuffer.isView(value) || types.isMap(value) || types.isSet(value);
+/** Returns true for an object that JSON writes field by field, unlike a list or a boxed string. */
+const hasFields = (value: unknown): value is Fields =>
+  isObject(value) &&
+  ![Array.isArray, ArrayBuffer.isView, types.isMap, types.isSet, types.isBoxedPrimitive].some((is) => is(value));
+
+const holdsFunction = (value: unknown): boolean => hasFields(value) && Object.values(value).some(isFunction);
+
+const isError = (value: unknown): boolean => value instanceof Error || types.isNativeError(value);
+
+const isStreamOrEmitter = (value: unknown): boolean =>
+  value instanceof EventEmitter || value instanceof EventTarget || WEB_STREAMS.includes(tagOf(value));
 
 /** The `toJSON` of an error, a stream or an emitter is meant for debugging, and includes the request. */
-const isLive = (value: object): boolean =>
-  value instanceof EventEmitter || value instanceof Error || types.isNativeError(value);
+const isLive = (value: unknown): boolean => isError(value) || isStreamOrEmitter(value);
 
-const holdsFunction = (field: unknown): boolean =>
-  isFunction(field) || (Array.isArray(field) && field.some(isFunction));
-
-/** Returns true for an object that has methods or holds a function, and has no `toJSON` that says what its data is. */
-function hasBehaviour(value: unknown): boolean {
-  if (!isObject(value) || isCollection(value) || types.isBoxedPrimitive(value)) return false;
-  if (isLive(value)) return true;
-  if (isFunction(value['toJSON'])) return false;
-  return classesOf(value).some(declaresMethods) || Object.values(value).some(holdsFunction);
-}
-
-const holdsCredential = (text: string): boolean =>
-  CREDENTIAL_TEXT.test(text) || (text.match(QUERY_NAMES) ?? []).some((name) => CREDENTIAL_NAME.test(name));
-
-/** Returns true if nothing in a value suggests a client, as in an amount of money that has methods for arithmetic. */
-function isValueObject(value: unknown, parents: readonly object[] = []): boolean {
-  if (typeof value === 'string' || value instanceof URL) return !holdsCredential(String(value));
-  if (!isObject(value)) return !isFunction(value);
-  if (types.isDate(value)) return true;
-  const isOpaque = isLive(value) || !['Object', 'Array'].includes(tagOf(value));
-  if (isOpaque || parents.includes(value) || parents.length === VALUE_DEPTH_MAX) return false;
-  const path = [...parents, value];
-  return Object.entries(value).every(([name, field]) => !CREDENTIAL_NAME.test(name) && isValueObject(field, path));
-}
-
-const hasStatus = (value: Fields): boolean => typeof (value['status'] ?? value['statusCode']) === 'number';
-
-/** A response can also be plain data, such as the value of its `toJSON`. Returns undefined if it has no request. */
-function withoutRequest(value: Fields): Fields | undefined {
-  const names = REQUEST_FIELDS.filter((name) => isObject(value[name]) && 'headers' in value[name]);
-  if (names.length === 0 || !hasStatus(value)) return undefined;
-  return { ...value, ...Object.fromEntries(names.map((name) => [name, null])) };
-}
-
-const isResponse = (value: Fields): boolean =>
-  'headers' in value && hasStatus(value) && [value, ...Object.values(value)].some(hasBehaviour);
+/** The clients of SDKs keep a function such as `fetch` in a field, beside their credentials. */
+const isClient = (value: Fields): boolean =>
+  classesOf(value).length > 0 && !isFunction(value['toJSON']) && holdsFunction(value);
 
 /**
- * Returns the part of an object that is data, or undefined if all of it is. An object that may be a client keeps its
- * public fields that hold no other object, but only if the effect has returned it, alone or in a list.
+ * HTTP libraries have no common class, and some return plain objects. A response therefore is an object with a status
+ * code and headers that is more than data: it or its headers have methods, or it holds its connection or its settings.
  */
-function dataPart(value: Fields, isOutermost: boolean): Fields | null | undefined {
-  if (isResponse(value)) return Object.fromEntries(RESPONSE_FIELDS.map((name) => [name, value[name]]));
-  if (!hasBehaviour(value)) return withoutRequest(value);
-  if (isValueObject(value)) return undefined;
-  if (!isOutermost || isLive(value)) return null;
-  const isKept = ([name, field]: [string, unknown]): boolean =>
-    !name.startsWith('_') && (!isObject(field) || Array.isArray(field) || types.isDate(field));
-  return Object.fromEntries(Object.entries(value).filter(isKept));
+function isResponse(value: Fields): boolean {
+  const { headers, status = value['statusCode'] } = value;
+  if (!isObject(headers) || Array.isArray(headers) || isError(value)) return false;
+  if (typeof status !== 'number' || status < 100 || status > 599) return false;
+  const parts = [value, ...Object.values(value)];
+  return [value, headers].some(hasMethods) || parts.some((part) => isStreamOrEmitter(part) || holdsFunction(part));
+}
+
+/** Returns what is stored in place of an object, or undefined if its JSON form is stored. */
+function replacementOf(value: Fields): Fields | null | undefined {
+  // A getter that JSON does not read may throw.
+  if (unlessThrown(() => isResponse(value)))
+    return Object.fromEntries(RESPONSE_FIELDS.map((name) => [name, value[name]]));
+  return isLive(value) || isClient(value) ? null : undefined;
 }
 
 /** Returns a JSON substitute for a value that has no JSON type. Returns any other value unchanged. */
@@ -125,8 +101,7 @@ export function resultJson(result: unknown, { changed, omitted }: Losses): strin
     const hasToJson = isObject(original) && isFunction(original['toJSON']);
     // `toJSON` has already been applied, so a Buffer keeps its `toJSON` form like any other class that has one.
     const source = hasToJson && !isLive(original) ? afterToJson : original;
-    const isOutermost = ancestors.length <= (Array.isArray(result) ? 2 : 1);
-    const part = isObject(source) ? dataPart(source, isOutermost) : undefined;
+    const part = hasFields(source) ? replacementOf(source) : undefined;
     const written = part === undefined ? substitute(source) : part;
     const isBuiltIn = isObject(original) && !['Object', 'Array'].includes(tagOf(original));
     if (part !== undefined) omitted.add(classNameOf(source as Fields));

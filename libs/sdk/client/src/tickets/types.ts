@@ -131,3 +131,13 @@ export interface SetPolicyOptions extends CallOptions {
   /** Rejects a change with `CONFLICT` unless the policy has this version. 0 means no policy. Needs protocol 4. */
   readonly ifVersion?: number | undefined;
 }
+
+/** The option of every function that stores the result of an effect. */
+export interface StoredResultOptions<Result> {
+  /**
+   * Selects what the store keeps of a result, as in `(transfer) => transfer.id`. A repeated call returns that value, and
+   * the call that ran the effect returns the whole result. The function may be asynchronous, and receives an iterator's
+   * items as an array. If it throws, the ticket is still `done`, with a warning and without a stored result.
+   */
+  readonly storedResult?: ((result: Result) => unknown) | undefined;
+}

@@ -9,7 +9,7 @@ import { isConstraintViolation, isTransient, isValueTooLong, isWriteForbidden } 
 import { resultOfEarlier } from './earlier-result';
 import { CODES, DAMAGED, hasOutcome, resultOfEnded } from './ended-ticket';
 import { checkNoGenerator, completed } from './lazy-results';
-import { done, failed, noEffect, withoutResult } from './outcomes';
+import { checkStoredResult, done, failed, noEffect, withoutResult } from './outcomes';
 import { isOwnFailure } from './own-failures';
 import { type EndRecord, StoreAccess, storeFailed, type StoreWaitOptions } from './store-access';
 import { StoreUpkeep } from './store-upkeep';
@@ -17,13 +17,13 @@ import { argumentsText, actionDigest } from './action-digest';
 import type { SwarmTickets } from './swarm-tickets';
 import { type TicketId, ticketIdOf } from './ticket-id';
 import { EffectError, KEY_TAKEN, type Marker, type StoredOutcome, type TicketStore } from './ticket-store';
-import type { TicketEnd, TicketStart } from './types';
+import type { StoredResultOptions, TicketEnd, TicketStart } from './types';
 
 /**
  * The options of {@link withTicket}. The executor computes resource and cost from the arguments, instead of trusting
  * the requester.
  */
-export interface WithTicketOptions<Arguments, Transaction> {
+export interface WithTicketOptions<Arguments, Transaction, Result = unknown> extends StoredResultOptions<Result> {
   /** The kind of tickets that the function accepts, such as `pay`. */
   readonly kind: string;
   /** Records which tickets have run: `fileStore`, `sqliteStore`, `postgresStore` or `transactionStore`. */
@@ -123,7 +123,7 @@ class Attempt<Arguments, Result, Transaction> {
 
   constructor(
     private readonly tickets: SwarmTickets,
-    private readonly config: WithTicketOptions<Arguments, Transaction>,
+    private readonly config: WithTicketOptions<Arguments, Transaction, Result>,
     private readonly start: TicketStart & { readonly arguments: Arguments },
     private readonly access: StoreAccess<Transaction>,
   ) {
@@ -220,7 +220,8 @@ class Attempt<Arguments, Result, Transaction> {
       const args = JSON.parse(JSON.stringify(start.arguments)) as Arguments;
       const value = await completed(await effect(args, { ticket, receipt, transaction, charge }));
       checkNoGenerator(value);
-      const stored = { ...done(value, cost, ticket), ...(config.store.rollsBack && { run: randomUUID() }) };
+      const outcome = await done(value, cost, ticket, config);
+      const stored = { ...outcome, ...(config.store.rollsBack && { run: randomUUID() }) };
       this.own = { value, ended: this.tooLong === undefined ? stored : withoutResult(stored, this.tooLong) };
     } catch (thrown) {
       this.threw = { error: thrown };
@@ -362,7 +363,7 @@ class Attempt<Arguments, Result, Transaction> {
  */
 export function withTicket<Arguments, Result, Transaction = undefined>(
   { tickets }: { readonly tickets: SwarmTickets },
-  config: WithTicketOptions<Arguments, Transaction>,
+  config: WithTicketOptions<Arguments, Transaction, Result>,
   effect: Effect<Arguments, Result, Transaction>,
 ): TicketedCall<Arguments, Result> {
   const call = ticketedCall(tickets, config, effect);
@@ -373,10 +374,11 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
 /** Like `withTicket`, but the caller must make the client's `close` wait for each call. */
 export function ticketedCall<Arguments, Result, Transaction = undefined>(
   tickets: SwarmTickets,
-  config: WithTicketOptions<Arguments, Transaction>,
+  config: WithTicketOptions<Arguments, Transaction, Result>,
   effect: Effect<Arguments, Result, Transaction>,
 ): TicketedCall<Arguments, Result> {
   if (tickets.id === undefined) throw new TypeError('an executor needs the genesis of the swarm, and its own key');
+  checkStoredResult(config);
   return async (ticket, args, options = {}) => {
     // Copy the arguments, so that the effect gets exactly the value that was checked against the ticket, even if the
     // caller later modifies the original.
