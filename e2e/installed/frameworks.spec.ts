@@ -120,6 +120,7 @@ describe('agent frameworks with a running swarm', () => {
     const launch = (): AgentProcess => new AgentProcess(isPython ? python : process.execPath, args, folder.path);
     let agent: AgentProcess;
     beforeAll(() => void (agent = launch()));
+    afterEach(() => expect(agent.errors).not.toContain('install a tested version'));
     afterAll(() => agent.kill());
 
     it('requests a new ticket when a paused agent is restarted after its first ticket has expired', async () => {
@@ -175,6 +176,11 @@ describe('agent frameworks with a running swarm', () => {
       expect(paid(script)).toEqual([17]);
     });
 
+    it('tells the model the whole result once, and then the part that was selected for the store', async () => {
+      const script = await scripted([[17], [17]], { isKeyed: true, storesFirstWord: true }, { rule: 0 });
+      expect(await agent.step(script, 'start')).toEqual({ told: ['paid 17', matching(/stored result: paid$/)] });
+    });
+
     it('waits for approval inside the tool call if the agent cannot pause', async () => {
       const script = await scripted([[17]], { cannotPause: true });
       const [report] = await Promise.all([agent.step(script, 'start'), vote(script, 17)]);
@@ -218,6 +224,20 @@ describe('agent frameworks with a running swarm', () => {
             expect(paid(first)).toEqual([17, 17]);
           },
         );
+
+        it('shares a call within the conversation that its option names, and not between two', async () => {
+          const script = await scripted([[17]], { callId });
+          const ann = { ...script, user: 'ann', team: 'red' };
+          const eve = { ...script, user: 'eve', team: 'blue' };
+          for (const each of [ann, eve]) {
+            expect(await agent.step(each, 'start')).toEqual(PAUSED);
+            await vote(each, 17);
+            expect(await agent.step(each, 'resume', 0)).toEqual({ told: [`paid 17 for ${each.user}`] });
+          }
+          expect(await agent.step({ ...ann, user: 'bob' }, 'start')).toEqual({
+            told: [matching(/not repeated.*ann$/)],
+          });
+        });
 
         it('gives concurrent users who wait in the call their own results', async () => {
           const script = await scripted([[17]], { callId, cannotPause: true });

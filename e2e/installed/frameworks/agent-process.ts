@@ -16,6 +16,10 @@ export interface Script {
   readonly callId?: string;
   /** Names the thread and the saved state. The tool reads it from the context, which also has a new token each time. */
   readonly user?: string;
+  /** Passes the option `conversation`, which reads this value from the context, and ignores the user. */
+  readonly team?: string;
+  /** Passes the option `storedResult`, which keeps only the first word. */
+  readonly storesFirstWord?: boolean;
   /** Adds the current time and a random id to the schema as defaults. The tool then returns its input. */
   readonly hasDefaults?: boolean;
   /** Uses `kind` as the tool's name, and omits the option. */
@@ -42,7 +46,8 @@ export class AgentProcess {
   private readonly child: ChildProcessWithoutNullStreams;
   private readonly lines: AsyncIterator<string>;
   private readonly closed: Promise<unknown>;
-  private errors = '';
+  /** The agent's standard error. */
+  errors = '';
 
   constructor(command: string, args: readonly string[], cwd: string) {
     this.child = spawn(command, args, { cwd, env: ENV });

@@ -28,13 +28,16 @@ async function perform({ kind, turns, isKeyed, callId, user, hasDefaults, hasDef
     variant,
     schema: hasDefaults ? schema.extend(defaults) : schema,
     name: hasDefaultKind ? kind : 'pay',
-    context: user && { user, accessToken: randomUUID(), requestId: randomUUID() },
+    context: user && { user, team: rest.team, accessToken: randomUUID(), requestId: randomUUID() },
     options: {
       kind: hasDefaultKind ? undefined : kind,
       swarm,
       store: pool ? await postgresStore(pool) : store,
       waitMs: rest.action === 'approve' ? 0 : undefined,
       cost: ({ cents }) => cents,
+      // LangChain passes its config, and a tool with an artifact returns a pair.
+      conversation: rest.team && ((given) => (given.context ?? given).team),
+      storedResult: rest.storesFirstWord && ((output) => [output].flat()[0].split(' ')[0]),
       key: isKeyed ? ({ invoice }) => `invoice-${invoice}` : undefined,
     },
     saved: existsSync(file) ? readFileSync(file, 'utf8') : undefined,

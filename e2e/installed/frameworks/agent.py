@@ -41,7 +41,10 @@ def create_tool(step):
         return pay(invoice, runtime, cents)
 
     key = (lambda invoice, cents: f"invoice-{invoice}") if step.get("isKeyed") else None
-    protect = require_approval(kind=step["kind"], swarm=swarm, store="store", key=key, cost=lambda cents, **_: cents)
+    select = (lambda output: output.split()[0]) if step.get("storesFirstWord") else None
+    protect = require_approval(
+        kind=step["kind"], swarm=swarm, store="store", key=key, cost=lambda cents, **_: cents, stored_result=select
+    )
     return protect(async_pay if IS_ASYNC else pay)
 
 

@@ -24,6 +24,7 @@ async function use(swarm: SwarmClient, messages: ModelMessage[]) {
   second.execute?.({ cents: '1' }, { toolCallId: '', messages });
   // @ts-expect-error: the input has no such field
   forAi.requireApproval(second, { kind: 'pay', cost: ({ euros }) => euros });
+  forAi.requireApproval(second, { kind: 'pay', conversation: (context: { chat: string }) => context.chat, storedResult: (cents: number) => cents > 0 });
   messages.push((await forAi.waitForVotes(messages, { second }))!);
 
   const third = forAgents.requireApproval(agentsTool({ name: 'pay', description: '', parameters: schema, execute: ({ cents }) => cents }), { swarm, cost: ({ cents }) => cents });

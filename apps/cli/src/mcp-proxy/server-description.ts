@@ -2,6 +2,9 @@ import { basename } from 'node:path';
 import { type ServerDescription } from '@concordat/agent-tools';
 import { type Surroundings } from '../output/output';
 
+// Frozen (specification 20.1): these rules decide the arguments of released tickets and the names of stored records.
+// After any change, a retry could miss its ticket. Users set `--name` instead.
+
 /** Programs that start the package, script or image in their arguments. */
 const LAUNCHER = /^(npx|p?npm|yarn|bunx?|deno|node|tsx|uvx?|pipx|python[\d.]*|java|docker|podman|cmd)(\.exe|\.cmd)?$/;
 const WITHOUT_VALUE = /^(run|exec|dlx|\/c|-[yiqm]|-it|-jar|--(yes|rm|init|quiet)|--[\w-]+=.*)$/;
@@ -54,3 +57,5 @@ export function describeCommand(
     ...(name !== undefined && secret.length > 0 && { credentials: JSON.stringify(env, secret) }),
   };
 }
+
+// End of the frozen rules.

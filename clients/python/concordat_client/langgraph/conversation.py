@@ -5,9 +5,13 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from typing import Any
+from collections.abc import Callable
+from typing import Any, Union
 
 from .lasting_data import TENANT, USER, ids_in, lasting_part, matches, named_values
+
+# Frozen (specification 20.1): these rules decide the keys of released tickets. After any change, a replay could miss
+# its ticket and run again. Users set `key` or `conversation` instead.
 
 UUID = re.compile(r"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}", re.I)
 LOGIN = "session|auth"
@@ -62,3 +66,19 @@ def conversation_of(call_id: str, graph: dict[str, Any], injected: dict[str, Any
     else:
         data = lasting_part(context)
     return json.dumps(data, sort_keys=True) if data else ""
+
+
+# End of the frozen rules.
+
+# The type of the option `conversation`.
+Conversation = Union[str, Callable[[Any], str]]
+
+
+def named_conversation(option: Conversation, config: object) -> str:
+    """Applies the option `conversation`, which replaces `conversation_of`."""
+    name = option(config) if callable(option) else option
+    # A missing id must not join the conversations of all users.
+    if not isinstance(name, str) or not name:
+        found = "an empty string" if name == "" else type(name).__name__
+        raise TypeError(f"conversation: must be or return a string that is not empty, but is {found}")
+    return json.dumps(["named", {"conversation": name}])

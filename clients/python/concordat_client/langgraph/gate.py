@@ -13,6 +13,8 @@ from ..approvals.options import ApprovalOptions, check_options, fixed_purpose
 from ..steps import Steps
 from ..tickets.answers import Ticket
 from ..tickets.arguments import action_digest
+from .conversation import Conversation, named_conversation
+from .framework_members import check_tool
 from .pauses import WaitingCall
 
 
@@ -23,12 +25,18 @@ def _any_arguments(**_: Any) -> None:
 class ToolGate:
     """Holds a tool's options. `identity` is None if the user chose the kind."""
 
-    def __init__(self, tool: Any, options: ApprovalOptions) -> None:
+    def __init__(self, tool: Any, options: ApprovalOptions, conversation: Conversation | None = None) -> None:
+        check_tool(tool)
+        self.conversation = conversation
         self.name = tool.name
         self.kind = options.get("kind") or tool.name
         self.options = options
         if options.get("omit"):
             raise TypeError("omit: a tool's ticket already omits the arguments that LangGraph injects")
+        if conversation is not None and options.get("key") is not None:
+            raise TypeError("conversation: a `key` names one action in all conversations; put the conversation into it")
+        if conversation is not None and not callable(conversation):
+            named_conversation(conversation, None)
         check_options(self.kind, options)
         function = getattr(tool, "func", None) or getattr(tool, "coroutine", None) or tool._run
         description = tool.description + fixed_purpose(options)

@@ -8,6 +8,9 @@ from typing import Any
 
 from ..actions.tolerance import Path as Path
 
+# Frozen (specification 20.1): these rules decide the keys of released tickets. After any change, a replay could miss
+# its ticket and run again. Users set `key` instead.
+
 # Matches a date, a time of day, or a Unix time. A second parse does not reveal a clock that has not advanced.
 TIME = re.compile(
     r"\d{4}-\d\d|\d:\d\d|\d[./]\d\d?[./]\d{4}|\b20\d\d\b|\b20\d{6}\b|(?<!\d)(1[7-9]|2\d)\d{8}(\d{3})?(?!\d)"
@@ -39,6 +42,9 @@ def generated_paths(sent: object, parsed: object, reparsed: object, may_be_sent:
         for name, each in fields.items()
         for path, is_default in generated_paths(given.get(name), each, again.get(name), may_be_sent).items()
     }
+
+
+# End of the frozen rules.
 
 
 def without(value: object, paths: list[Path]) -> object:

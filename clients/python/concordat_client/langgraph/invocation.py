@@ -28,7 +28,8 @@ from ..tickets.effects import bridged
 from ..tickets.outcomes import selected_part
 from ..tickets.ticket_states import ticket_error
 from .call_lookup import CallLookup, ToolCall
-from .conversation import conversation_of
+from .conversation import conversation_of, named_conversation
+from .framework_members import check_node
 from .gate import ToolGate
 from .pauses import WaitingCall, async_paused_calls, paused_calls
 from .results import from_stored, to_stored
@@ -57,9 +58,15 @@ class Invocation:
         self._gate = gate
         self._tool_call_id = options.get("tool_call_id")
         self._input = ToolInput(tool, given, self._tool_call_id)
-        graph = self._graph = ensure_config(options.get("config"))["configurable"]
+        config = ensure_config(options.get("config"))
+        check_node(config)
+        graph = self._graph = config["configurable"]
         self._id = self._tool_call_id or self._id_in_node()
-        self._conversation = conversation_of(self._id, graph, self._input.injected)
+        self._conversation = (
+            conversation_of(self._id, graph, self._input.injected)
+            if gate.conversation is None
+            else named_conversation(gate.conversation, config)
+        )
         node = graph.get("__pregel_scratchpad")
         self._pauses = bool(pause and node and graph.get("__pregel_checkpointer") and not _in_effect.get())
         self._siblings = SiblingCalls.of(node or object())

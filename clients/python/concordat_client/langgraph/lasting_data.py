@@ -9,6 +9,9 @@ from typing import Any
 
 from ..tickets.records import declared_fields, is_record
 
+# Frozen (specification 20.1): these rules decide the keys of released tickets. After any change, a replay could miss
+# its ticket and run again. Users set `key` or `conversation` instead.
+
 # These patterns match the names of a context's fields, in lower case and without separators.
 PER_REQUEST = "x?((request|req|trace|span|correlation|run)id|traceparent|now|timestamp|startedat|deadline|attempt)"
 CREDENTIAL = ".*(token|secret|password|apikey|authorization|cookie|jwt)"
@@ -52,3 +55,6 @@ def ids_in(context: dict[str, Any], pattern: str) -> dict[str, str]:
 def lasting_part(context: dict[str, Any]) -> object:
     """A credential counts unless another field names the user."""
     return _data_of(context, f"{PER_REQUEST}|{CREDENTIAL}" if ids_in(context, USER) else PER_REQUEST)
+
+
+# End of the frozen rules.

@@ -11,6 +11,7 @@ from langchain_core.tools import tool as as_tool
 from pydantic import ValidationError
 
 from ..approvals.options import ApprovalOptions
+from .conversation import Conversation
 from .gate import ToolGate
 from .invocation import Invocation
 
@@ -57,14 +58,25 @@ class ProtectedTool(BaseTool):
 
 
 @overload
-def require_approval(tool: None = None, /, *, pause: bool = True, **options: Any) -> Callable[[Any], BaseTool]: ...
+def require_approval(
+    tool: None = None, /, *, pause: bool = True, conversation: Conversation | None = None, **options: Any
+) -> Callable[[Any], BaseTool]: ...
 
 
 @overload
-def require_approval(tool: BaseTool | Callable[..., Any], /, *, pause: bool = True, **options: Any) -> BaseTool: ...
+def require_approval(
+    tool: BaseTool | Callable[..., Any],
+    /,
+    *,
+    pause: bool = True,
+    conversation: Conversation | None = None,
+    **options: Any,
+) -> BaseTool: ...
 
 
-def require_approval(tool: Any = None, /, *, pause: bool = True, **options: Any) -> Any:
+def require_approval(
+    tool: Any = None, /, *, pause: bool = True, conversation: Conversation | None = None, **options: Any
+) -> Any:
     """Returns a tool that runs only after the swarm's approval, and at most once per call. Also a decorator.
 
     In a graph with a checkpointer, a call interrupts the graph until it has its votes. Elsewhere, the call waits.
@@ -72,12 +84,14 @@ def require_approval(tool: Any = None, /, *, pause: bool = True, **options: Any)
     Args:
         tool: A LangChain tool, or a function with a docstring. It may be synchronous or asynchronous.
         pause: If False, the call waits for the votes even in a graph with a checkpointer.
+        conversation: Names a call's conversation, in place of the adapter's rules. Calls are then one action if they
+            have the same conversation, id and input. A function receives the call's config. It excludes `key`.
         **options: The options of `concordat_client.require_approval`. Functions such as `key` receive the tool's
             arguments by name, as JSON values. By default, `kind` is the tool's name, and each call of the model has its
             own key. Always pass `key` for payments. `repeat=True` only affects calls without a tool call id.
     """
     if tool is None:
-        return functools.partial(require_approval, pause=pause, **options)
+        return functools.partial(require_approval, pause=pause, conversation=conversation, **options)
     if isinstance(tool, ProtectedTool):
         raise TypeError(f"the tool {tool.name} already requires approval: wrap it only once")
     if not isinstance(tool, BaseTool) and not callable(tool):
@@ -88,5 +102,8 @@ def require_approval(tool: Any = None, /, *, pause: bool = True, **options: Any)
         # LangChain recognizes a tool that takes one string by its class, so the wrapper needs an explicit schema.
         settings["args_schema"] = {"type": "object", "properties": original.args, "required": [*original.args]}
     return ProtectedTool(
-        **settings, original=original, gate=ToolGate(original, cast(ApprovalOptions, options)), pause=pause
+        **settings,
+        original=original,
+        gate=ToolGate(original, cast(ApprovalOptions, options), conversation),
+        pause=pause,
     )

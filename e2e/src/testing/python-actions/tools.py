@@ -84,6 +84,46 @@ class Tools(Scene):
             for user, config in configs.items():
                 self.assertEqual(reply(graph.invoke(None, config)), f"data of {user}")
 
+    def test_the_option_conversation_replaces_the_rules_for_the_context(self):
+        self.policy(rule=0)
+        pay = self.protect(lambda: self.ran.append(1), conversation=lambda config: config["configurable"].get("shop"))
+        for call_id in "call_0", RANDOM_ID:
+            for nonce, shop in enumerate(["ann", "bob", "ann"]):
+                pay.invoke(self.call(call_id), {"configurable": {"shop": shop, "nonce": nonce}})
+        self.assertRaisesRegex(TypeError, "conversation: must be or return a string", pay.invoke, self.call())
+        self.assertRaisesRegex(TypeError, "conversation: a `key`", self.protect, lambda: 1, conversation="a", key="b")
+        self.assertEqual(len(self.ran), 4)
+
+    def test_a_graph_pauses_and_resumes_with_the_option_conversation(self):
+        tools = [self.protect(lambda: "paid", conversation="chat-1")]
+        graph = graph_of(ToolNode(tools), InMemorySaver())
+        paused = graph.invoke(self.turn(), thread("a"))
+        self.approve()
+        self.assertTrue(wait_for_votes(paused, tools))
+        self.assertEqual(reply(graph.invoke(None, thread("a"))), "paid")
+        self.assertIn("has already run", reply(graph.invoke(self.turn(), thread("b"))))
+
+    def test_a_missing_private_member_of_langgraph_causes_one_warning(self):
+        def node(_, config):
+            del config["configurable"]["__pregel_scratchpad"]
+            self.export().invoke(self.call(), config)
+
+        self.policy(rule=0)
+        graph_of(ToolNode([self.export()])).invoke(self.turn())
+        self.assertNotIn("tested version", self.printed.getvalue())
+        for _ in range(2):
+            graph_of(node).invoke(self.turn())
+        (warning,) = [line for line in self.printed.getvalue().splitlines() if "tested version" in line]
+        self.assertRegex(warning, r"lacks `__pregel_scratchpad`.*langgraph \d")
+
+    def test_another_tool_with_the_same_key_gets_the_stored_result_and_one_warning(self):
+        def protect_for(token):
+            return self.protect(lambda: token, key="invoice-17")
+
+        self.policy(rule=0)
+        self.assertEqual([protect_for(token).invoke({}) for token in ("old", "new", "newer")], ["old"] * 3)
+        self.assertEqual(self.printed.getvalue().count("another function object"), 1)
+
     def test_a_later_turn_with_the_same_call_id_runs_but_a_fork_does_not(self):
         self.policy(rule=0)
         graph = graph_of(ToolNode([self.export()]), InMemorySaver())

@@ -6,6 +6,8 @@
  */
 const REJECTION_CODES: readonly unknown[] = [-32_700, -32_600, -32_601, -32_602, -32_020, -32_021, -32_022, -32_042];
 
+// Frozen (specification 20.1): no list of other programs' wording can be complete, and a match only adds caution.
+
 /**
  * The official SDKs turn any exception of a tool into an error text. These texts mean that the tool has no response
  * from the service behind it, or that the call failed only after the tool had returned.
@@ -28,6 +30,8 @@ const UNKNOWN_OUTCOME = [
 
 /** The SDKs validate the input before they call the tool. Their message may name a parameter such as `timeout`. */
 const INVALID_INPUT = /^(MCP error -32602: )?Input validation error/;
+
+// End of the frozen rules.
 
 /** Returns true for a code that JSON-RPC or MCP defines as a rejection. Any other code may follow the tool's effect. */
 export const isRejectionCode = (code: unknown): boolean => REJECTION_CODES.includes(code);

@@ -12,6 +12,9 @@ export type ReportEvent = (typeof REPORT_EVENTS)[number];
 
 const SHELL_TOOLS: readonly string[] = ['Bash', 'PowerShell'];
 const FOREGROUND_VALUES: readonly unknown[] = [undefined, null, false, 'false'];
+
+// Frozen (specification 20.1): no list of other programs' wording can be complete, and a match only adds caution.
+
 /** A tool's response has one of these fields when its work continues as a background task. */
 const BACKGROUND_FIELDS = ['backgroundTaskId', 'backgroundedByUser', 'timedOutAfterMs', 'isAsync'];
 /**
@@ -21,6 +24,8 @@ const BACKGROUND_NOTICE = /moved to (the )?background|running in (the )?backgrou
 /** Matches the exit code line in the error of a shell tool. Older versions of Claude Code use the second form. */
 const EXIT_LINE = /^(?:Exit code|Command exited with non-zero status code) (-?\d+)/;
 const SHELL_TIMEOUT_LINE = /^Command timed out/m;
+
+// End of the frozen rules.
 
 /** Returns true if the tool would return before its work ends. The Monitor tool always does so. */
 export const startsInBackground = ({ tool_name: tool, tool_input: input }: ToolCall): boolean =>

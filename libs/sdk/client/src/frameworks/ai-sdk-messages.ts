@@ -1,4 +1,4 @@
-import { conversationOf } from './conversation';
+import { conversationOf, type NamedConversation } from './conversation';
 import { fieldsOf } from './internals';
 import type { ToolCall } from './tool-call';
 
@@ -52,6 +52,7 @@ export function callIn(
   id: string | undefined,
   input: unknown,
   context: unknown,
+  named: NamedConversation,
 ): ToolCall {
   const hasId = ({ toolCallId }: { readonly toolCallId: string }): boolean => toolCallId === id;
   const lastWith = (type: 'tool-call' | 'tool-result'): number =>
@@ -64,7 +65,7 @@ export function callIn(
   return {
     id,
     input,
-    conversation: conversationOf(id, { context, history: () => historyOf(earlier) }),
+    conversation: named(context) ?? conversationOf(id, { context, history: () => historyOf(earlier) }),
     pause: request && { id: request.approvalId, ownsUnmarked: true, mayHaveChanged: true },
   };
 }

@@ -73,7 +73,7 @@ describe('the adapter for the AI SDK, with a model that reuses call ids', () => 
     expect(await close.execute({}, callBy('ann'))).toBe('closed');
   });
 
-  it("gives tools with the same key one result, whatever they have captured", async () => {
+  it('gives tools with the same key one result, whatever they have captured', async () => {
     scene.policy({ rule: 0 });
     const options = { kind: 'pay', key: 'close', cost: 1, swarm: scene.payer, store: folder };
     const closeFor = (tenant: string) =>
@@ -82,6 +82,24 @@ describe('the adapter for the AI SDK, with a model that reuses call ids', () => 
         callBy(''),
       );
     expect([await closeFor('ann'), await closeFor('bob')]).toEqual(['ann', 'ann']);
+  });
+
+  it('identifies a call by the option `conversation`, and not by its messages or other context', async () => {
+    scene.policy({ rule: 0 });
+    const execute = jest.fn((_: object, { context }: { context: { shop?: string } }) => Promise.resolve(context.shop));
+    const conversation = ({ shop }: { shop: string }): string => shop;
+    const close = requireApproval(
+      { execute },
+      { kind: 'pay', cost: 1, swarm: scene.payer, store: folder, conversation },
+    );
+    for (const id of [toolCallId, 'call_9fKq2LmX7tRb41Zc'])
+      for (const [nonce, shop] of ['ann', 'bob', 'ann'].entries()) {
+        const messages = [{ role: 'user', content: `Attempt ${nonce}` }];
+        const call = { toolCallId: id, messages, context: { shop, nonce } };
+        expect(await close.execute({}, call)).toBe(shop);
+      }
+    await expect(close.execute({}, { context: {} })).rejects.toThrow('conversation: must be or return a string');
+    expect(execute).toHaveBeenCalledTimes(4);
   });
 
   it("reports an action without a stored result as done, without the tool's `toModelOutput`", async () => {

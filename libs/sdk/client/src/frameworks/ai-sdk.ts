@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { TicketedResult } from '../index';
 import { type ApprovalRequest, callIn, type Message, partsOf } from './ai-sdk-messages';
+import { checkMembers } from './framework-members';
 import { findGenerated, parseWith } from './generated-values';
 import { fieldsOf } from './internals';
 import type { ToolCall } from './tool-call';
@@ -47,8 +48,14 @@ interface SdkTool {
   toModelOutput?(result: { readonly input: object; readonly output: unknown }): ModelOutput | Promise<ModelOutput>;
 }
 
-const callOf = (input: unknown, options: CallOptions): ToolCall =>
-  callIn(options.messages ?? [], options.toolCallId, input, options.context ?? options.experimental_context);
+const callOf = (gate: ToolGate, input: unknown, options: CallOptions): ToolCall =>
+  callIn(
+    options.messages ?? [],
+    options.toolCallId,
+    input,
+    options.context ?? options.experimental_context,
+    gate.conversation,
+  );
 
 /** Runs a streaming tool to its end. Its body would otherwise run after the ticket has finished. */
 async function finalOutput(returned: unknown): Promise<unknown> {
@@ -90,7 +97,9 @@ export function requireApproval<Tool extends object>(
   const repeats = new WeakMap<object, TicketedResult<unknown>>();
 
   async function needsApproval(input: unknown, options: CallOptions): Promise<boolean> {
-    const call = callOf(input, options);
+    const context = 'context' in options ? 'context' : 'experimental_context';
+    checkMembers('the AI SDK', options, ['toolCallId', 'messages', context]);
+    const call = callOf(gate, input, options);
     // The SDK asks again when the run resumes, and denies the call unless the answer is still true.
     return call.pause !== undefined || (await gate.waitingTicket(call)) !== undefined;
   }
@@ -99,7 +108,7 @@ export function requireApproval<Tool extends object>(
     ...(gate.pauses && { needsApproval }),
     async execute(input, call = {}) {
       const effect = (approved: unknown): Promise<unknown> => finalOutput(original.execute(approved, call));
-      const { pause, ...described } = callOf(input, call);
+      const { pause, ...described } = callOf(gate, input, call);
       // Without `pause`, an approval request is the tool's own, and the call has had no ticket before.
       const resumed = pause && { ...pause, mayHaveChanged: gate.pauses, ownsUnmarked: gate.pauses };
       const outcome = await gate.run({ ...described, pause: resumed }, effect, call.abortSignal);
@@ -157,7 +166,7 @@ export async function waitForVotes(
     const tool = part && tools[part.toolName];
     const gate = gateOf(tool);
     return gate?.pauses
-      ? [{ request, tool, gate, call: callIn(history, request.toolCallId, part?.input, context) }]
+      ? [{ request, tool, gate, call: callIn(history, request.toolCallId, part?.input, context, gate.conversation) }]
       : [];
   });
   for (const { request, call, tool } of waits) await keepGeneratedValues(request, call.input, tool);

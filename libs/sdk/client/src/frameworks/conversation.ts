@@ -5,6 +5,9 @@ import { idsIn, lastingPart, read, TENANT, USER } from './lasting-data';
 
 // Tells the conversations of one program apart, because model providers reuse the ids of tool calls.
 
+// Frozen (specification 20.1): these rules decide the keys of released tickets. After any change, a replay could miss
+// its ticket and run again. Users set `key` or `conversation` instead.
+
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/i;
 const LOGINS = ['session', 'auth'];
 
@@ -62,4 +65,22 @@ export function conversationOf(id: string | undefined, { context, turn, history 
 export async function publicDigest(conversation: string, key: string, id: string | undefined): Promise<string> {
   if (isRandomId(id)) return digestOf([conversation, key, id]);
   return (await promisify<string, string, number, Buffer>(scrypt)(conversation, key, 32)).toString('hex');
+}
+
+// End of the frozen rules.
+
+/** Applies the option `conversation` to a framework's context. Returns undefined if the option is not set. */
+export type NamedConversation = (context: unknown) => string | undefined;
+
+/** Returns the option `conversation` as a function that replaces `conversationOf`. */
+export function namedConversation(option: string | ((context: never) => string) | undefined): NamedConversation {
+  function checked(name: unknown): string {
+    // A missing id must not join the conversations of all users.
+    if (typeof name === 'string' && name !== '') return digestOf({ name });
+    const found = name === '' ? 'an empty string' : typeof name;
+    throw new TypeError(`conversation: must be or return a string that is not empty, but is ${found}`);
+  }
+  if (typeof option === 'function') return (context) => checked(option(context as never));
+  const fixed = option === undefined ? undefined : checked(option);
+  return () => fixed;
 }

@@ -14,6 +14,9 @@ export interface GeneratedValues {
   readonly paths: readonly Path[];
 }
 
+// Frozen (specification 20.1): these rules decide the keys of released tickets. After any change, a replay could miss
+// its ticket and run again. Users set `key` instead.
+
 /** Matches a date, a time of day, or a Unix time. A second parse does not reveal a clock that has not advanced. */
 const TIME = /\d{4}-\d\d|\d:\d\d|\d[./]\d\d?[./]\d{4}|\b20\d\d\b|\b20\d{6}\b|(?<!\d)(1[7-9]|2\d)\d{8}(\d{3})?(?!\d)/;
 
@@ -23,6 +26,8 @@ function generatedPaths(sent: unknown, parsed: unknown, reparsed: unknown): Path
     generatedPaths(fieldsOf(sent)[name], each, fieldsOf(reparsed)[name]).map((path) => [name, ...path]),
   );
 }
+
+// End of the frozen rules.
 
 /** Returns the values in `parsed` that the schema may generate differently next time, or undefined if there are none. */
 export async function findGenerated(

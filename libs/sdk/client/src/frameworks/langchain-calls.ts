@@ -1,4 +1,5 @@
 import { conversationOf, digestOf } from './conversation';
+import { checkMembers } from './framework-members';
 import { fieldsOf } from './internals';
 import type { Pause, ToolCall } from './tool-call';
 
@@ -19,6 +20,7 @@ export interface CallConfig {
   readonly toolCall?: { readonly id?: string };
   readonly context?: unknown;
   readonly state?: unknown;
+  readonly metadata?: { readonly langgraph_node?: string };
   readonly configurable?: {
     readonly thread_id?: unknown;
     /** Identifies one execution of a node, and stays the same when the node is replayed. */
@@ -31,6 +33,12 @@ export interface CallConfig {
     /** One object for each attempt to run a node. */
     readonly __pregel_scratchpad?: { readonly currentTaskInput?: unknown };
   };
+}
+
+/** Checks the config of a call if its public fields show that the call runs in a graph. */
+export function checkNode({ configurable = {}, metadata }: CallConfig = {}): void {
+  if (configurable.checkpoint_ns || metadata?.langgraph_node !== undefined)
+    checkMembers('LangGraph', configurable, ['__pregel_scratchpad', '__pregel_checkpointer', '__pregel_task_id']);
 }
 
 export const waitingCallsIn = (interrupts: readonly unknown[]): WaitingCall[] =>

@@ -5,7 +5,14 @@ import { StateError } from '../index';
 import { digestOf } from './conversation';
 import { findGenerated, parseWith } from './generated-values';
 import { fieldsOf, internals } from './internals';
-import { type CallConfig, conversationIn, pauseOf, type WaitingCall, waitingCallsIn } from './langchain-calls';
+import {
+  type CallConfig,
+  checkNode,
+  conversationIn,
+  pauseOf,
+  type WaitingCall,
+  waitingCallsIn,
+} from './langchain-calls';
 import { fromStored, type StoredOutput, toStored } from './langchain-results';
 import { loadLangGraph } from './langgraph-module';
 import { SiblingCalls } from './sibling-calls';
@@ -99,13 +106,14 @@ async function runCall(
 
 async function describeCall(
   tool: StructuredTool,
+  gate: ToolGate,
   id: string | undefined,
   [input, , config = {}]: CallArguments,
 ): Promise<ToolCall> {
   return {
     id,
     input,
-    conversation: conversationIn(id, config),
+    conversation: gate.conversation(config) ?? conversationIn(id, config),
     generated: await findGenerated(sentInput.getStore(), input, (sent) => parseWith(tool.schema, sent)),
     pause: await pauseOf(tool.name, config),
   };
@@ -137,6 +145,7 @@ async function runOrJoin(
 
 async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArguments): Promise<unknown> {
   const [input, , { configurable = {}, toolCall } = {}] = args;
+  checkNode(args[2]);
   const node = configurable.__pregel_scratchpad;
   const siblings = (node && siblingsByNode.get(node)) ?? new SiblingCalls<WaitingCall>();
   if (node) siblingsByNode.set(node, siblings);
@@ -145,7 +154,7 @@ async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArgume
     gate.options.repeat === true ? siblings.count(digestOf([tool.name, sentInput.getStore() ?? input])) : 0;
   const id =
     toolCall?.id || (repeats === 0 ? configurable.checkpoint_ns : `${configurable.checkpoint_ns ?? ''}#${repeats}`);
-  const described = describeCall(tool, id, args);
+  const described = describeCall(tool, gate, id, args);
   if (!configurable.__pregel_checkpointer || !node || inEffect.getStore())
     return runCall(tool, gate, await described, args);
 

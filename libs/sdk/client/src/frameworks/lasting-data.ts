@@ -2,6 +2,9 @@ import { isObject } from './internals';
 
 // Reads the data that a later request repeats from a framework's context.
 
+// Frozen (specification 20.1): these rules decide the keys of released tickets. After any change, a replay could miss
+// its ticket and run again. Users set `key` or `conversation` instead.
+
 // These patterns match the names of a context's fields, in lower case and without separators.
 const PER_REQUEST =
   /^x?((request|req|trace|span|correlation|run)id|traceparent|now|timestamp|startedat|deadline|attempt)$/;
@@ -58,3 +61,5 @@ export function lastingPart(context: unknown): unknown {
   const hasUser = idsIn(context, USER).length > 0;
   return dataOf(context, (name) => matches(PER_REQUEST, name) || (hasUser && matches(CREDENTIAL, name)));
 }
+
+// End of the frozen rules.

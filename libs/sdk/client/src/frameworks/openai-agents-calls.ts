@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { conversationOf, digestOf } from './conversation';
+import { conversationOf, digestOf, type NamedConversation } from './conversation';
+import { checkMembers } from './framework-members';
 import type { ToolCall } from './tool-call';
 
 type Decisions = Record<string, { readonly approved: boolean | string[]; readonly rejected: boolean | string[] }>;
@@ -34,6 +35,7 @@ export class RunCall {
     private readonly id: string | undefined,
     tool: string,
     sent: unknown,
+    private readonly named?: NamedConversation,
   ) {
     this.name = `concordat/${digestOf([tool, id, sent]).slice(0, 32)}`;
   }
@@ -50,7 +52,7 @@ export class RunCall {
     const known = this.record();
     if (known !== undefined && !known.hasEnded) return this.origin(true);
     const turn = randomUUID();
-    this.save({ turn, tool, conversation: conversationOf(this.id, { context: this.run?.context, turn }) });
+    this.save({ turn, tool, conversation: this.conversation(turn) });
     return this.origin(false);
   }
 
@@ -58,7 +60,7 @@ export class RunCall {
     const record = this.record();
     const pause = { tool: record?.tool, ownsUnmarked: record === undefined, mayHaveChanged: record === undefined };
     return {
-      conversation: record ? record.conversation : conversationOf(this.id, { context: this.run?.context }),
+      conversation: record ? record.conversation : this.conversation(),
       pause: isResumed ? pause : undefined,
     };
   }
@@ -67,6 +69,11 @@ export class RunCall {
   end(): void {
     const record = this.record();
     if (record !== undefined) this.save({ ...record, hasEnded: true });
+  }
+
+  private conversation(turn?: string): string | undefined {
+    const context = this.run?.context;
+    return this.named?.(context) ?? conversationOf(this.id, { context, turn });
   }
 
   private decisions(): Decisions {
@@ -79,6 +86,9 @@ export class RunCall {
   }
 
   private save(record: CallRecord): void {
-    this.run?._mergeApprovals?.({ [this.name]: { approved: [], rejected: [JSON.stringify(record)] } });
+    if (this.run === undefined) return;
+    checkMembers('OpenAI Agents', this.run, ['_mergeApprovals']);
+    checkMembers('OpenAI Agents', this.run.toJSON?.() ?? {}, ['approvals']);
+    this.run._mergeApprovals?.({ [this.name]: { approved: [], rejected: [JSON.stringify(record)] } });
   }
 }

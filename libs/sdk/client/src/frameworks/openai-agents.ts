@@ -1,6 +1,7 @@
 import { tryParseJson } from '@concordat/protocol';
 import * as sdk from '@openai/agents-core/utils/internal';
 import { StateError } from '../index';
+import { checkMembers } from './framework-members';
 import { findGenerated } from './generated-values';
 import { RunCall, type RunContext } from './openai-agents-calls';
 import type { ToolCall } from './tool-call';
@@ -69,6 +70,7 @@ function parseInput(tool: FunctionTool, text: string): unknown {
 /** Returns the call as its text describes it, and its record in the run. Returns undefined if the input is invalid. */
 async function parseCall(
   tool: FunctionTool,
+  gate: ToolGate,
   context: RunContext | undefined,
   id: string | undefined,
   text: string,
@@ -77,7 +79,7 @@ async function parseCall(
   if (input === undefined) return undefined;
   const sent = tryParseJson(text);
   const generated = await findGenerated(sent, input, () => parseInput(tool, text));
-  return { call: { id, input, generated }, inRun: new RunCall(context, id, tool.name, sent) };
+  return { call: { id, input, generated }, inRun: new RunCall(context, id, tool.name, sent, gate.conversation) };
 }
 
 /** Runs the original tool with the approved input. The tool would otherwise parse the text again. */
@@ -112,7 +114,7 @@ async function runCall(
 ): Promise<unknown> {
   const effect = (approved: unknown): Promise<unknown> => invokeWith(tool, approved, context, text, details);
   try {
-    const parsed = await parseCall(tool, context, details?.toolCall?.callId, text);
+    const parsed = await parseCall(tool, gate, context, details?.toolCall?.callId, text);
     if (parsed === undefined)
       throw new StateError(
         'INVALID_FIELD',
@@ -156,12 +158,13 @@ export function requireApproval<Tool extends { readonly type: 'function'; readon
 ): Tool {
   if (typeof (tool as Partial<FunctionTool> | undefined)?.invoke !== 'function')
     throw new TypeError("the first argument must be the result of the Agents SDK's tool()");
+  checkMembers('OpenAI Agents', sdk, ['prepareFunctionToolInput', 'setFunctionToolPreparedInput']);
   const original = tool as Tool & FunctionTool;
   const gate = new ToolGate(tool, tool.name, options, requireApproval);
   const invoke: FunctionTool['invoke'] = (...args) => runCall(original, gate, ...args);
 
   async function needsApproval(context: RunContext | undefined, json: unknown, id?: string): Promise<boolean> {
-    const parsed = await parseCall(original, context, id, JSON.stringify(json));
+    const parsed = await parseCall(original, gate, context, id, JSON.stringify(json));
     const call = parsed && { ...parsed.call, ...parsed.inRun.begin(gate.identity?.digest) };
     return call !== undefined && (await gate.waitingTicket(call)) !== undefined;
   }
@@ -191,6 +194,7 @@ export async function waitForVotes<Item extends Interruption>(
   state: RunState<Item>,
   options: WaitForVotesOptions = {},
 ): Promise<boolean> {
+  checkMembers('OpenAI Agents', state, ['_context']);
   const { _context: context } = state as { readonly _context?: RunContext };
   const paused = state.getInterruptions().flatMap((item) => {
     const call = item.rawItem as FunctionCall & { readonly type: string };
@@ -202,7 +206,7 @@ export async function waitForVotes<Item extends Interruption>(
   });
   const waits = [];
   for (const { item, gate, call, tool } of paused) {
-    const parsed = await parseCall(tool, context, call.callId, call.arguments);
+    const parsed = await parseCall(tool, gate, context, call.callId, call.arguments);
     // The SDK pauses for malformed JSON without asking the tool. Such a call needs no ticket, and fails when it resumes.
     if (parsed === undefined) state.approve(item);
     else waits.push({ item, gate, call: { ...parsed.call, ...parsed.inRun.origin(true) } });

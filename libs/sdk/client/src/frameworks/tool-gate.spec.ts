@@ -62,6 +62,11 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
     await expect(wait.mock.results[0]?.value).rejects.toMatchObject({ name: 'AbortError' });
   });
 
+  it('rejects an empty `conversation`, and one that a `key` would override', () => {
+    expect(() => gateWith({ conversation: '' })).toThrow('but is an empty string');
+    expect(() => gateWith({ conversation: 'chat-1', key: 'invoice-17' })).toThrow('put the conversation into it');
+  });
+
   it('rejects an unknown option, and a tool that is already wrapped', () => {
     expect(() => gateWith({ keys: 'invoice-17' } as object)).toThrow('keys: unknown option');
     expect(() => new ToolGate({ [GATE]: gateWith() }, 'pay')).toThrow('wrap it only once');

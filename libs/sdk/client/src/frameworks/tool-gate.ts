@@ -7,6 +7,7 @@ import {
   type TicketedResult,
 } from '../index';
 import { CallLookup, type ProtectedTool, type ToolAction } from './call-lookup';
+import { type NamedConversation, namedConversation } from './conversation';
 import { internals } from './internals';
 import type { ToolCall } from './tool-call';
 import { type ToolIdentity, toolIdentity } from './tool-identity';
@@ -28,6 +29,11 @@ export interface ToolApprovalOptions<Input, Output = unknown> extends Omit<
   readonly key?: string | ((input: Input) => string) | undefined;
   /** If true, a call without a tool call id is a new action too. A resumed call never is. It excludes `key`. */
   readonly repeat?: boolean | undefined;
+  /**
+   * Names a call's conversation, in place of the adapter's rules. Calls are then one action if they have the same
+   * conversation, id and input. A function receives the tool's context, or in LangChain its config. It excludes `key`.
+   */
+  readonly conversation?: string | ((context: never) => string) | undefined;
   /** If false, the tool waits for the votes in the call instead of pausing the run. Default: true. */
   readonly pause?: boolean | undefined;
 }
@@ -72,6 +78,7 @@ export class ToolGate implements ProtectedTool {
   readonly pauses: boolean;
   readonly options: ProtectedTool['options'];
   readonly identity: ToolIdentity | undefined;
+  readonly conversation: NamedConversation;
 
   /** `entry` is the adapter's function that the program called. */
   constructor(
@@ -81,7 +88,10 @@ export class ToolGate implements ProtectedTool {
     entry?: (...args: never[]) => unknown,
   ) {
     if (gateOf(tool) !== undefined) throw new TypeError('the tool already requires approval: wrap it only once');
-    const { pause = true, kind = name, ...rest } = options as ToolApprovalOptions<unknown>;
+    const { pause = true, kind = name, conversation, ...rest } = options as ToolApprovalOptions<unknown>;
+    if (conversation !== undefined && rest.key !== undefined)
+      throw new TypeError('conversation: a `key` names one action in all conversations; put the conversation into it');
+    this.conversation = namedConversation(conversation);
     this.pauses = pause;
     this.options = { ...rest, kind };
     // Report invalid options now, and not at the model's first call.
