@@ -36,10 +36,12 @@ const hasMethods = (value: object): boolean =>
     ),
   );
 
+const isCollection = (value: object): boolean =>
+  Array.isArray(value) || ArrayBuffer.isView(value) || types.isMap(value) || types.isSet(value);
+
 /** Returns true for an object that JSON writes field by field, unlike a list or a boxed string. */
 const hasFields = (value: unknown): value is Fields =>
-  isObject(value) &&
-  ![Array.isArray, ArrayBuffer.isView, types.isMap, types.isSet, types.isBoxedPrimitive].some((is) => is(value));
+  isObject(value) && !isCollection(value) && !types.isBoxedPrimitive(value);
 
 const holdsFunction = (value: unknown): boolean => hasFields(value) && Object.values(value).some(isFunction);
 
