@@ -5,7 +5,6 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { connect } from '@concordat/client';
-import { PROTOCOL_VERSION } from '@concordat/protocol';
 import { ROOT } from '../src/testing/swarm';
 import { USER_ENVIRONMENT } from '../src/testing/user-environment';
 
@@ -30,8 +29,8 @@ function newestOf(releases: readonly Release[]): Release {
 
 export const NEWEST_RELEASE = newestOf(RELEASES);
 
-/** The newest release whose upgrade to this version includes a switch of the protocol. */
-export const RELEASE_BEFORE_SWITCH = newestOf(RELEASES.filter(({ protocol }) => protocol < PROTOCOL_VERSION));
+/** The newest release with an older protocol than that of NEWEST_RELEASE. Its upgrade always switches the protocol. */
+export const RELEASE_BEFORE_SWITCH = newestOf(RELEASES.filter(({ protocol }) => protocol < NEWEST_RELEASE.protocol));
 
 /** Returns the directory with the release's sources and `dist`. The first call in a checkout builds the release. */
 export function rootOf(release: Release): string {

@@ -70,7 +70,7 @@ const upgradesFrom = ({ version }: Release): Table => ({
     call('unsure', { disk: 'empty', token: 'renewed', session: 'next', cost: 20 }),
     tickets('unsure'),
   ],
-  'waiting, rejected, finished and unsure actions continue in protocol 5, also a year later': [
+  'waiting, rejected, finished and unsure actions continue in the newest protocol, also a year later': [
     useOwnSwarm,
     finishedAndUnsure,
     call('waiting', { value: 'rejected' }),

@@ -2,7 +2,7 @@ import { NEWEST_RELEASE, RELEASE_BEFORE_SWITCH, RELEASES } from './builds';
 import { testRollingUpgrade } from './mixed-swarm';
 
 const PAUSE_MS = 300;
-const RECENT = [...new Set([RELEASE_BEFORE_SWITCH, NEWEST_RELEASE])];
+const RECENT = [RELEASE_BEFORE_SWITCH, NEWEST_RELEASE];
 
 describe.each(RELEASES)('a rolling upgrade from $version with pbft', (release) => {
   testRollingUpgrade(release, 'pbft');

@@ -125,21 +125,11 @@ describe('clients of a running swarm', () => {
     expect(JSON.parse(stdout)).toEqual({ ended: [0, 0, 0], decided: ['first', 'last'] });
   });
 
-  it('get a NONCE_USED error that suggests the cause, after a newer client has signed with the same key', async () => {
+  it('decide in turns with one key', async () => {
     const privateKey = new Uint8Array(32).fill(7);
-    const process = async (): Promise<SwarmClient> => {
-      const connected = await connect({ servers: urls(), genesis, privateKey });
-      clients.push(connected);
-      return connected;
-    };
-    const older = await process();
-    await older.decide('older');
-    // A second client with the same signing key starts with a higher nonce than the first client has used. The first
-    // client's next nonce is then rejected.
-    await (await process()).decide('newer');
-    await expect(older.decide('older again')).rejects.toMatchObject({
-      code: 'NONCE_USED',
-      message: expect.stringContaining('check whether another process signs with the same key') as string,
-    });
+    const replica = () => connect({ servers: urls(), genesis, privateKey });
+    const [older, newer] = [await replica(), await replica()];
+    clients.push(older, newer);
+    for (const [turn, each] of [older, newer, older].entries()) expect((await each.decide(turn)).value).toBe(turn);
   });
 });

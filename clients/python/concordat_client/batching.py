@@ -95,10 +95,10 @@ class Submission:
 class Batcher:
     """Collects requests into envelopes and assigns their nonces."""
 
-    def __init__(self, genesis: Json) -> None:
+    def __init__(self, genesis: Json, extra_bytes: int = 0) -> None:
         self._window: int = genesis["nonce_window"]
         self._requests_max = min(REQUESTS_MAX, genesis["batch_requests_max"], self._window // 2)
-        self._bytes_max = min(BYTES_MAX, genesis["batch_bytes_max"]) - OVERHEAD_BYTES
+        self._bytes_max = min(BYTES_MAX, genesis["batch_bytes_max"]) - OVERHEAD_BYTES - extra_bytes
         # Start at the current time in microseconds, so that a restarted client with the same signing key never reuses a
         # nonce.
         self._next_nonce = time.time_ns() // 1000 + 1

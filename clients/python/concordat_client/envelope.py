@@ -27,6 +27,7 @@ class Request(NamedTuple):
     expires_at_ms: int
     value: bytes
     content: bytes
+    metadata: bytes = b""
 
 
 def _choice(field: str, value: str, names: list[str]) -> bytes:
@@ -48,7 +49,7 @@ def create_request(value: object, expires_at_ms: int, fields: Json) -> Request:
         raise ValueError("timeout is out of range: it must be a number of seconds")
     content = _choice("category", fields.get("category", "general"), CATEGORIES)
     content += _choice("priority", fields.get("priority", "normal"), PRIORITIES)
-    return Request(expires_at_ms, data, content + text("") + long(data) + short(metadata))
+    return Request(expires_at_ms, data, content + text("") + long(data) + short(metadata), metadata)
 
 
 def create_state_request(data: bytes, expires_at_ms: int, priority: str) -> Request:

@@ -11,7 +11,7 @@ from .ed25519 import signed_by
 from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
 from .errors import must, well_formed
 
-PROTOCOL = 5
+PROTOCOL = 6
 # The largest `after` of `list_epochs`. Its response contains no epoch.
 AFTER_ALL_EPOCHS = 2**53 - 1
 KINDS = {"prePrepare": 1, "prepare": 2, "commit": 3, "checkpoint": 4, "vote": 16}

@@ -10,9 +10,10 @@ from typing import Any
 from .answers import Decision, Json
 from .batching import GRACE_SECONDS, OVERHEAD_BYTES, Batcher, Receipt, Submission
 from .deadlines import renewed_deadline
+from .delegation import DelegatedKey
 from .ed25519 import Key
 from .encoding import base64url
-from .envelope import Request, client_name, create_request, sign_envelope
+from .envelope import Request, client_name, sign_envelope
 from .epochs import AFTER_ALL_EPOCHS, swarm_id_of
 from .errors import SwarmError, VerificationError
 from .members import Members
@@ -46,21 +47,26 @@ class _Proposal:
 
 
 class Proposer:
-    def __init__(self, members: Members, proofs: Proofs, genesis: Json, key: Key) -> None:
-        self._members, self._proofs, self._genesis, self._key = members, proofs, genesis, key
-        self._swarm_id, self._name, self._batcher = swarm_id_of(genesis), client_name(key.public), Batcher(genesis)
+    """Submits the proposals that one key signs."""
+
+    def __init__(self, members: Members, proofs: Proofs, genesis: Json, key: Key | DelegatedKey) -> None:
+        self._members, self._proofs, self._genesis = members, proofs, genesis
+        self._delegated = key if isinstance(key, DelegatedKey) else None
+        self._key = key.session_key if isinstance(key, DelegatedKey) else key
+        self._swarm_id, self._name = swarm_id_of(genesis), client_name(self._key.public)
+        self._batcher = Batcher(genesis, self._delegated.field_bytes if self._delegated else 0)
         self._asks_certificate_from = time.monotonic()
         self._checked_token: str | None = None
 
     def take_nonce(self) -> int:
         return self._batcher.take_nonce()
 
-    def propose(self, value: object, timeout: float, fields: Json) -> str:
-        proposal, receipt = self._submit_value(value, timeout, fields, wait=False)
+    def propose(self, request: Request, timeout: float) -> str:
+        proposal, receipt = self._submit_request(request, timeout, wait=False)
         return self._id(proposal) if receipt else self._look_up(proposal)["proposal_id"]
 
-    def decide(self, value: object, timeout: float, fields: Json) -> Decision:
-        proposal, receipt = self._submit_value(value, timeout, fields, wait=True)
+    def decide(self, request: Request, timeout: float) -> Decision:
+        proposal, receipt = self._submit_request(request, timeout, wait=True)
         if receipt and proposal.index in receipt.certified:
             return self._decision(proposal, receipt.answer)
         if receipt and receipt.answer["status"].upper() in UNDECIDED and len(proposal.carriers) == 1:
@@ -77,12 +83,9 @@ class Proposer:
     def _id(self, proposal: _Proposal) -> str:
         return f"{self._name}:{proposal.nonce}"
 
-    def _submit_value(
-        self, value: object, timeout: float, fields: Json, wait: bool
-    ) -> tuple[_Proposal, Receipt | None]:
-        start, expires_at = time.monotonic(), int((time.time() + timeout) * 1000)
-        created_at = now()
-        request = create_request(value, expires_at, fields)
+    def _submit_request(self, request: Request, timeout: float, wait: bool) -> tuple[_Proposal, Receipt | None]:
+        start, created_at, expires_at = time.monotonic(), now(), request.expires_at_ms
+        request = self._delegated.named(request) if self._delegated else request
         self._check(request, timeout)
         self._check_token(timeout)
         with self._batcher.pending(request, wait) as position:
@@ -164,7 +167,8 @@ class Proposer:
     def _attempt(self, submission: Submission, timeout: float) -> Receipt:
         first_nonce = self._batcher.release(submission, timeout)
         # Ed25519 is deterministic: every attempt sends the same bytes.
-        envelope = sign_envelope(self._key, self._swarm_id, first_nonce, submission.requests)
+        requests = self._delegated.with_delegation(submission.requests) if self._delegated else submission.requests
+        envelope = sign_envelope(self._key, self._swarm_id, first_nonce, requests)
         submission.envelope = base64url(envelope)
         usual = self._members.servers[0]
         if submission.wait:

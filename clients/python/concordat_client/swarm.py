@@ -30,6 +30,7 @@ from .outcomes import unknown
 from .proofs import Proofs
 from .proposer import Proposer
 from .scope import until_closed
+from .signed_proposals import SignedProposals
 from .state.client import State
 from .state.session import Session
 from .tickets.client import Tickets
@@ -75,9 +76,8 @@ class Swarm:
     Args:
         servers: Member addresses. The default without a context is http://127.0.0.1:8002.
         genesis: The parsed genesis.json, from a source that you trust.
-        key: The client's identity. By default each process, also a forked one, generates a key. If two processes
-            propose with the same key, members reject the proposals of one. For `state` and `tickets`, processes may
-            share a key.
+        key: The client's identity. By default each process, also a forked one, generates a key. Processes may share
+            a key. Before protocol 6, only one of them can propose with it.
         token: The bearer token, which only `servers` receive.
         pin: The oldest epoch whose signatures are accepted.
         context: The name or path of a context, which supplies all other options. Without an address or a genesis, the
@@ -126,9 +126,13 @@ class Swarm:
         proofs = Proofs(self._members, genesis, self._pin)
         with well_formed("the genesis"):
             self._members.access.identify(genesis, self._access_key or key)
-            self._proposer = Proposer(self._members, proofs, genesis, key) if genesis and key else None
-            take_nonce = self._proposer.take_nonce if self._proposer else None
-            self._session = Session(self._members, proofs, genesis, key, take_nonce, key is self._given_key)
+            own = Proposer(self._members, proofs, genesis, key) if genesis and key else None
+            is_given = key is self._given_key
+            self._session = Session(self._members, proofs, genesis, key, own.take_nonce if own else None, is_given)
+            self._proposer = None
+            if genesis and own:
+                shared = key if is_given else None
+                self._proposer = SignedProposals(self._members, proofs, genesis, own, shared, self._session.prepare)
         self._genesis, self._key, self._proofs = genesis, key, proofs
 
     @property

@@ -18,6 +18,7 @@ import { APP_COMMANDS } from './app-commands.mjs';
 import { CLIENT_NAMES } from './client-names.mjs';
 import { CLIENT_TABLE } from './client-table.mjs';
 import { CONTEXTS } from './contexts.mjs';
+import { DELEGATED_PROPOSALS } from './delegated-proposals.mjs';
 import { DEPLOYMENTS } from './deployments.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
@@ -178,6 +179,7 @@ export const MUTANTS = [
   ...EPOCH_CACHE,
   ...UNORDERED_READS,
   ...ADMITTED_CLIENTS,
+  ...DELEGATED_PROPOSALS,
   ...KEEP_ALIVES,
   ...READ_PERMISSIONS,
   ...OVERLOAD,

@@ -22,8 +22,8 @@ function isEssentialOperation(request: StateRequest): boolean {
  */
 export function isEssential(
   { category, value }: Pick<Request, 'category' | 'value'>,
-  envelope: Pick<Envelope, 'signer' | 'signerKey'> | undefined,
-  callers: Pick<Callers, 'of'>,
+  envelope: Envelope | undefined,
+  callers: Pick<Callers, 'of' | 'proposerOf' | 'signers'>,
 ): boolean {
   const isOfOperator = (as?: StateRequest['as']): boolean => {
     const caller = envelope && callers.of(envelope, as);
@@ -34,6 +34,8 @@ export function isEssential(
     const request = readStateRequest(value);
     return !isFailure(request) && (isEssentialOperation(request) || isOfOperator(request.as));
   }
+  if (envelope?.signer.kind === 'client' && callers.signers.operatorIds.has(callers.proposerOf(envelope) ?? ''))
+    return true;
   if (category === 'ballot') {
     const request = parseBallotRequest(value);
     return !isRefusal(request) && request.kind !== 'open';

@@ -1,4 +1,4 @@
-import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
+import { type ClientSigner, createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
 import {
   asciiBytes,
   type Category,
@@ -6,7 +6,9 @@ import {
   isRejection,
   millis,
   type Request,
+  signDelegation,
   toBase64Url,
+  withDelegation,
 } from '@concordat/protocol';
 import { delegationBytes, encodeStateRequest, type StateRequest } from '@concordat/shared-state';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
@@ -75,6 +77,18 @@ describe('a member whose disk is nearly full', () => {
     expect(await submit([state(PUT)], operator)).toBe('accepted');
     expect(await submit(delegated, session)).toBe('accepted');
     expect(await submit(delegated)).toBe('disk_full');
+  });
+
+  it('accepts a proposal that a session key signs for an operator, and for no other client', async () => {
+    const session = signerOf();
+    const proposalOf = (client: ClientSigner) => {
+      const as = signDelegation({ hash: nativeHash, swarmId: member.swarmId }, client, session.publicKey);
+      const proposer = clientId(nativeHash, client.publicKey);
+      return [{ ...request('general'), proposer, metadata: withDelegation(new Uint8Array(0), as) }];
+    };
+    expect(await submit(proposalOf(signerOf()), session)).toBe('disk_full');
+    expect(await submit(proposalOf(signerOf(OPERATOR)))).toBe('disk_full');
+    expect(await submit(proposalOf(signerOf(OPERATOR)), session)).toBe('accepted');
   });
 
   it('executes a write that it had accepted, and does not reject the retry of that write', async () => {

@@ -1,23 +1,13 @@
-"""Verifies members' signatures on results, and lets a session key sign for a client (specification 14.7)."""
+"""Verifies members' signatures on results (specification 14.7)."""
 
 from __future__ import annotations
 
 from ..answers import Json
-from ..ed25519 import Key, signed_by
-from ..encoding import H, base64url, unbase64
-from ..envelope import client_name
+from ..ed25519 import signed_by
+from ..encoding import H, unbase64
 from ..epochs import Epoch, Epochs
 from ..errors import must
 from .canonical import canonical
-
-
-def delegation(key: Key, swarm_id: bytes, session: Key) -> dict[str, str]:
-    """Returns the request field `as`, which delegates signing (specification 14.3).
-
-    With this field, the temporary key `session` may sign requests on behalf of the client's key `key`.
-    """
-    signed_bytes = b"concordat/1 delegate\n" + swarm_id + client_name(session.public).encode()
-    return {"key": base64url(key.public), "signature": base64url(key.sign(signed_bytes))}
 
 
 def attested_bytes(swarm_id: bytes, question: Json, answer: object) -> bytes:

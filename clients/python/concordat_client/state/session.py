@@ -164,6 +164,10 @@ class Session:
         check_seconds("timeout", timeout)
         return self._take_from(at_least, ask, timeout)
 
+    def prepare(self, timeout: float) -> None:
+        """Makes the first contact with the swarm. See `EpochConfirmer.prepare`."""
+        self._confirmer.prepare(timeout)
+
     def read_proven(self, key: str, at_least: int, timeout: float) -> Found:
         if not self._has_genesis:
             raise ValueError("a proven read requires `genesis`, against which the proof is verified")

@@ -12,6 +12,7 @@ from ..answers import Json
 from ..batching import OVERHEAD_BYTES
 from ..changes.approvals import approve_request
 from ..deadlines import renewed_deadline
+from ..delegation import delegation
 from ..ed25519 import Key
 from ..encoding import H, base64url
 from ..envelope import (
@@ -29,7 +30,7 @@ from ..members import Members
 from ..moment import now
 from ..proofs import Proofs
 from ..races import Rule
-from .attestation import check_attested, delegation
+from .attestation import check_attested
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer, OwnEnvelope
 from .errors import StateError, unknown_outcome

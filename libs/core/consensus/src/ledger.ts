@@ -412,9 +412,16 @@ export class Ledger {
     return this.modules.accessControl?.permits?.(envelope, this.time) ?? true;
   }
 
-  /** Like `apply`, within the limits on signatures. The shared state meters itself, and reports a limit in its result. */
+  /**
+   * Like `apply`, within the signer's permissions and the limits on signatures. The shared state checks both itself, and
+   * reports a failure in its result.
+   */
   private applyMetered(request: Request, envelope: Envelope, index: number, gathered: Gathered): number {
     const { category } = request;
+    // This check must stay outside the meter. It can verify a delegation, or find it in a cache that differs between
+    // members, and members would then count different numbers of signatures.
+    const isExempt = category === 'system' || this.modules.claimantOf(category)?.machine === this.modules.accessControl;
+    if (!isExempt && !this.permits(envelope)) return OUTCOMES.invalid;
     if (category === 'state' || !hasSignatureLimits(this.table)) return this.apply(request, envelope, index, gathered);
     const isAccepted = (): boolean => this.apply(request, envelope, index, gathered) === OUTCOMES.decided;
     const verdict = this.verifier.run(envelope, category, isAccepted);
@@ -432,7 +439,6 @@ export class Ledger {
       return change.accepted ? OUTCOMES.decided : OUTCOMES.invalid;
     }
     const claimant = this.modules.claimantOf(request.category);
-    if (claimant?.machine !== this.modules.accessControl && !this.permits(envelope)) return OUTCOMES.invalid;
     if (claimant === undefined) return ORDINARY.has(request.category) ? OUTCOMES.decided : OUTCOMES.invalid;
     const ordered = { request, envelope, index, sequence, time };
     const { outcome, result } = claimant.machine.execute(ordered);

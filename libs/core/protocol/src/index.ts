@@ -112,6 +112,7 @@ export {
 } from './epochs/operators';
 export {
   hasAdmittedClients,
+  hasDelegatedProposals,
   hasFailureReasons,
   hasKeepAlive,
   hasKeyRecords,
@@ -167,6 +168,17 @@ export {
   type ProposalKey,
   type Signer,
 } from './log/envelope';
+export {
+  canCarryDelegation,
+  type Delegation,
+  delegationBytes,
+  delegationFieldBytes,
+  type DelegationVerifier,
+  delegatorOf,
+  proposalDelegationOf,
+  signDelegation,
+  withDelegation,
+} from './log/delegation';
 export {
   CATEGORIES,
   CLIENT_CATEGORIES,

@@ -5,7 +5,7 @@ import type { EpochTable } from './epochs/epoch-table';
  * release that changes how anything is validated, executed or signed must increase this number. It must apply the
  * change only in epochs that use the new version.
  */
-export const PROTOCOL_VERSION = 5;
+export const PROTOCOL_VERSION = 6;
 
 /** Returns the protocol of an epoch: the newest that all its members support. */
 export const protocolOf = ({ members }: Pick<EpochTable, 'members'>): number =>
@@ -72,3 +72,6 @@ export const hasEarlyRefusals = (table: Pick<EpochTable, 'members'>): boolean =>
 
 /** Returns true if an epoch has admitted clients, quotas and read permissions (Spec §17). */
 export const hasAdmittedClients = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
+
+/** Returns true if a session key can sign proposals on behalf of a client (Spec §9.14). */
+export const hasDelegatedProposals = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 6;

@@ -1,15 +1,15 @@
 import {
-  asciiBytes,
-  clientId,
-  concatBytes,
-  digestBytes,
+  delegatorOf,
   dropOldest,
   fromBase64Url,
+  hasDelegatedProposals,
   isAboutState,
   isRecord,
+  proposalDelegationOf,
   unlessError,
   utf8Text,
   type Committee,
+  type Delegation,
   type Digest,
   type Envelope,
   type Epochs,
@@ -20,7 +20,6 @@ import type { Sandbox } from './applications/sandbox';
 import { Signers } from './changes/signers';
 import { base64Url } from './checks';
 import type { Caller } from './namespaces';
-import type { Delegation } from './requests';
 import { fail, isFailure, type Failure } from './results';
 
 /** The inputs that the shared state needs to validate requests. They are identical on every member. */
@@ -37,19 +36,11 @@ export interface Basis {
   readonly sandbox?: Sandbox;
 }
 
-const DELEGATION_DOMAIN = asciiBytes('concordat/1 delegate\n');
 /**
  * The maximum number of verified delegations to cache. Every request of a session carries the same delegation, so the
  * cache avoids verifying its signature again for each request.
  */
 const VERIFIED_MAX = 4096;
-
-/**
- * Returns the bytes that a client signs to let another client, `delegateId`, act on its behalf. Processes that share
- * one signing key would choose the same nonces, so each process signs its requests with a separate delegate key.
- */
-export const delegationBytes = (swarmId: Digest, delegateId: string): Uint8Array =>
-  concatBytes(DELEGATION_DOMAIN, digestBytes(swarmId), asciiBytes(delegateId));
 
 export const WITHOUT_KEY: Caller = { id: '', isOperator: false };
 
@@ -60,6 +51,8 @@ export const WITHOUT_KEY: Caller = { id: '', isOperator: false };
 export class Callers {
   private cached: Signers | undefined;
   private readonly verified = new Map<string, string>();
+  /** An invalid delegation is not in `verified`. This entry keeps it from being verified again for each request. */
+  private lastProposals: { readonly id: Digest; readonly proposer: string | undefined } | undefined;
 
   constructor(private readonly basis: Basis) {}
 
@@ -83,9 +76,24 @@ export class Callers {
   /** Returns the client that owns the signer of an envelope: the one for which its first request acts, valid or not. */
   ownerOf(envelope: Envelope): string {
     const own = envelope.signerKey.slice(2);
-    const first = isAboutState(envelope) ? envelope.requests[0] : undefined;
+    if (!isAboutState(envelope)) return this.proposerOf(envelope) ?? own;
+    const [first] = envelope.requests;
     const as = first?.category === 'state' ? delegationIn(first.value) : undefined;
     return (as && this.delegator(own, as)) ?? own;
+  }
+
+  /**
+   * Returns the id of the key for which an envelope's requests outside the shared state act, or undefined if the
+   * envelope has an invalid delegation (Spec §9.14).
+   */
+  proposerOf(envelope: Envelope): string | undefined {
+    if (this.lastProposals?.id === envelope.id) return this.lastProposals.proposer;
+    const own = envelope.signerKey.slice(2);
+    const delegation = proposalDelegationOf(envelope);
+    if (delegation === undefined || !hasDelegatedProposals(this.basis.committee.table)) return own;
+    const isValid = this.delegator(own, delegation.as) === delegation.proposer;
+    this.lastProposals = { id: envelope.id, proposer: isValid ? delegation.proposer : undefined };
+    return this.lastProposals.proposer;
   }
 
   /** Returns true if every request of an envelope acts for this client. The envelope's signature is not verified. */
@@ -97,13 +105,11 @@ export class Callers {
   }
 
   private delegator(delegate: string, as: Delegation): string | undefined {
-    const { hash, swarmId, verify } = this.basis;
     const all = `${delegate} ${as.key} ${as.signature}`;
     if (!this.verified.has(all)) {
-      const [key, signature] = [bytesOf(as.key), bytesOf(as.signature)];
-      if (key === undefined || signature === undefined || !verify(key, delegationBytes(swarmId, delegate), signature))
-        return undefined;
-      this.verified.set(all, clientId(hash, key));
+      const id = delegatorOf(this.basis, as, delegate);
+      if (id === undefined) return undefined;
+      this.verified.set(all, id);
       dropOldest(this.verified, VERIFIED_MAX);
     }
     return this.verified.get(all);

@@ -1,6 +1,6 @@
-import type { SignatureMeter } from '@concordat/protocol';
+import type { Delegation, SignatureMeter } from '@concordat/protocol';
 import type { Callers } from './callers';
-import type { Delegation, StateRequest } from './requests';
+import type { StateRequest } from './requests';
 import { fail, isFailure, type Failure } from './results';
 
 /**

@@ -1,6 +1,7 @@
 export { type Attestation, attestedBytes, attesterOf, isAttested, type Question } from './attestation';
 export { answerBytes, CALLER_COST_MAX, FIRST_CALLS } from './work-limit';
-export { type Basis, Callers, delegationBytes } from './callers';
+export { type Delegation, delegationBytes } from '@concordat/protocol';
+export { type Basis, Callers } from './callers';
 export { type Renewal } from './expiry';
 export { FAILURE_MESSAGES } from './failures/catalogue';
 export { failureMessage, withoutUnsignedMessage, withUnsignedMessage } from './failures/messages';
@@ -23,7 +24,6 @@ export { provenEntry, proveKey } from './proven';
 export { requestBytesMax, validateRequest, readStateRequest } from './read-request';
 export {
   type Comparison,
-  type Delegation,
   encodeStateRequest,
   type OperationName as StateOperationName,
   RELATIONS,

@@ -1,4 +1,4 @@
-import { canonicalJson, utf8Bytes } from '@concordat/protocol';
+import { canonicalJson, type Delegation, utf8Bytes } from '@concordat/protocol';
 import type { AppOperation } from './applications/types';
 import type { ChangeOperation } from './changes/types';
 import type { ClientOperation } from './clients/types';
@@ -155,15 +155,6 @@ export type StateOperation =
   | AppOperation;
 
 export type OperationName = StateOperation['op'];
-
-/**
- * Permission for the envelope's signer to act on behalf of another client. `key` is the other client's public key, and
- * `signature` is that client's signature over `delegationBytes`. Both fields are base64url text.
- */
-export interface Delegation {
-  readonly key: string;
-  readonly signature: string;
-}
 
 /** The payload of a request in the category `state`. */
 export type StateRequest = StateOperation & { readonly as?: Delegation };

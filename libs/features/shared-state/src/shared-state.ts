@@ -289,10 +289,12 @@ export class SharedState implements StateView {
     };
   }
 
-  /** Returns false if the signer of an envelope may not make requests outside the shared state (Spec §17.2). */
-  permits({ signer, signerKey }: Signed, time: number): boolean {
-    if (signer.kind === 'gateway' || this.revision === 0) return true;
-    return this.clients.access.refusal(signerKey.slice(2), true, time) === undefined;
+  /** Returns false if the key for which an envelope acts may not make requests outside the shared state (Spec §17.2). */
+  permits(envelope: Envelope, time: number): boolean {
+    if (envelope.signer.kind === 'gateway') return true;
+    const proposer = this.callers.proposerOf(envelope);
+    if (proposer === undefined) return false;
+    return this.revision === 0 || this.clients.access.refusal(proposer, true, time) === undefined;
   }
 
   /** Returns the groups in which the record of an envelope's signer counts, or a refusal if one is full (Spec §17.3). */

@@ -84,7 +84,7 @@ export class Admission {
     if (categories.every((category) => category !== 'state' && category !== 'system') && !ledger.permits(envelope))
       return reject(
         'inauthentic_request',
-        'the signing key is not admitted with a role that may write, or its admission has ended: see `concordat client show`',
+        'the signing key is not admitted with a role that may write, or its admission has ended, or its delegation is invalid: see `concordat client show`',
       );
     if (isAboutState(envelope) && !hasSharedState(committee.table))
       return reject(

@@ -122,6 +122,8 @@ export interface EnvelopeOptions {
   readonly value?: Uint8Array;
   /** A signer to use instead of the named client. */
   readonly signer?: Signer;
+  readonly proposer?: string;
+  readonly metadata?: Uint8Array;
 }
 
 /** Returns an envelope from the client `name`. */
@@ -136,8 +138,8 @@ export function envelopeOf(
       value: request.value ?? asciiBytes(JSON.stringify(text)),
       category: request.category ?? 'general',
       priority,
-      proposer: '',
-      metadata: new Uint8Array(0),
+      proposer: request.proposer ?? '',
+      metadata: request.metadata ?? new Uint8Array(0),
       expiresAt: expiresAt as Millis,
     })),
   };

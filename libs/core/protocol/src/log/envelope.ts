@@ -166,6 +166,13 @@ export function decodeEnvelopeRequests(bytes: Uint8Array, requestsMax: number): 
   return requests;
 }
 
+/** Like `decodeEnvelopeRequests`, but decodes only the first request. */
+export function decodeFirstRequest(bytes: Uint8Array, requestsMax: number): Request {
+  const reader = new Reader(bytes);
+  readHeader(reader, requestsMax);
+  return readRequest(reader);
+}
+
 /** Looks up an already decoded envelope by its id. Reusing it is safe, because equal ids imply equal bytes. */
 export type KnownEnvelopes = (id: Digest) => Envelope | undefined;
 

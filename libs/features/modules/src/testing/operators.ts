@@ -1,5 +1,12 @@
 import { resultsOf, type Ledger } from '@concordat/consensus';
-import { envelopeOf, nodeKey, testCommittee, testLedger, testSignature } from '@concordat/consensus/testing';
+import {
+  envelopeOf,
+  type EnvelopeOptions,
+  nodeKey,
+  testCommittee,
+  testLedger,
+  testSignature,
+} from '@concordat/consensus/testing';
 import {
   approve,
   asciiBytes,
@@ -17,6 +24,7 @@ import {
   sequence,
   toBase64Url,
   ZERO_DIGEST,
+  type Category,
   type EpochTable,
   type MemberChange,
   type Millis,
@@ -161,7 +169,7 @@ export class OperatedLedger {
   }
 
   /** Executes an encoded request in a batch of its own. */
-  execute(name: string, category: 'state' | 'system' | 'general', value: Uint8Array): Execution {
+  execute(name: string, category: Category, value: Uint8Array, more: EnvelopeOptions = {}): Execution {
     const { ledger } = this;
     const signer = { kind: 'client', publicKey: keyOf(name).publicKey } as const;
     const envelope = envelopeOf(name, {
@@ -170,6 +178,7 @@ export class OperatedLedger {
       value,
       nonce: BigInt(++this.nonce),
       expiresAt: this.time + 1,
+      ...more,
     });
     const batch = createBatch(portableHash, this.time as Millis, [envelope]);
     const restarted = this.checksRestart ? this.restored(ledger.committee) : undefined;

@@ -1,4 +1,5 @@
 import { digestOfBytes } from '@concordat/protocol';
+import { assembleEnvelope, portableHash } from '@concordat/protocol';
 import { basisIn, delegation, idOf, keyOf, signedBy } from '../testing/bench';
 import { ClientBench } from '../testing/client-bench';
 import { replacement } from '../testing/replacement';
@@ -39,7 +40,9 @@ describe("a client's new key", () => {
     bench.succeed();
     expect(['agent', 'renewed', 'third'].map(tick)).toEqual(['key_replaced', 'key_replaced', undefined]);
     expect(bench.run('session', { op: 'tick', as: delegation('agent', 'session') }).reason).toBe('key_replaced');
-    expect(['agent', 'third'].map((name) => bench.state.permits(signedBy(name), 0))).toEqual([false, true]);
+    const proposalOf = (name: string) =>
+      assembleEnvelope(portableHash, { ...signedBy(name), firstNonce: 1n, requests: [] }, keyOf(name), keyOf(name));
+    expect(['agent', 'third'].map((name) => bench.state.permits(proposalOf(name), 0))).toEqual([false, true]);
   });
 
   it('counts as the same voter and the same requester as the old one', () => {

@@ -8,6 +8,8 @@ import {
   equalBytes,
   nodeId,
   portableHash,
+  type Delegation,
+  delegationBytes,
   PROTOCOL_VERSION,
   protocolOf,
   Reader,
@@ -21,8 +23,8 @@ import {
   type Epoch,
   type Signer,
 } from '@concordat/protocol';
-import { delegationBytes, type Basis } from '../callers';
-import { encodeStateRequest, type Delegation, type StateRequest } from '../requests';
+import type { Basis } from '../callers';
+import { encodeStateRequest, type StateRequest } from '../requests';
 import type { Result } from '../results';
 import { SharedState } from '../shared-state';
 import { successorState } from '../successor-state';

@@ -1,10 +1,13 @@
 import {
   decodeEnvelope,
+  delegatorOf,
   digestBytes,
   envelopeSigningBytes,
+  hasDelegatedProposals,
   jsonMeaning,
   JsonText,
   LayoutError,
+  proposalDelegationOf,
   proposalId,
   swarmId,
   verifyEnvelopeInBatch,
@@ -51,7 +54,8 @@ export interface PlacedRequest {
   readonly metadata_text?: string;
   /**
    * The signer of the request: either a client, identified by its client id, or the gateway of a member. A gateway
-   * signs for callers that have no signing key.
+   * signs for callers that have no signing key. If a session key signed on behalf of a client, this is that client, and
+   * `proposal_id` starts with the id of the session key.
    */
   readonly signed_by: { readonly kind: 'gateway' | 'client'; readonly id: string };
 }
@@ -129,6 +133,22 @@ function textIn<Name extends string>(name: Name, bytes: Uint8Array): { readonly 
 }
 
 /**
+ * Returns the id of the key for which the envelope acts. With a valid delegation, also returns the first request's
+ * metadata without that delegation.
+ */
+function authorOf(
+  envelope: Envelope,
+  committee: Committee,
+  swarm: Digest,
+  { hash, verifySignature: verify }: VerifierPrimitives,
+): { readonly id: string; readonly firstMetadata?: Uint8Array } {
+  const own = envelope.signerKey.slice(2);
+  const delegation = hasDelegatedProposals(committee.table) ? proposalDelegationOf(envelope) : undefined;
+  const id = delegation && delegatorOf({ hash, swarmId: swarm, verify }, delegation.as, own);
+  return id !== undefined && id === delegation?.proposer ? { id, firstMetadata: delegation.metadata } : { id: own };
+}
+
+/**
  * Verifies everything in a certificate except the members' signatures: the swarm id, the epoch and its table hash, the
  * envelope's signature, the proposal id, and the Merkle paths to the batch digest. Throws a CertificateError.
  */
@@ -149,7 +169,8 @@ export function placedRequest(
   const request = requestOf(envelope, read);
   checkEnvelopeSignature(envelope, committee, swarm, primitives);
   checkPosition(envelope, read, hash);
-  const signer = envelope.signerKey.slice(2);
+  const { id: signer, firstMetadata } = authorOf(envelope, committee, swarm, primitives);
+  const metadata = (read.requestIndex === 0 ? firstMetadata : undefined) ?? request.metadata;
   return {
     swarmId: swarm,
     epochs,
@@ -166,8 +187,8 @@ export function placedRequest(
       priority: request.priority,
       proposer: request.proposer === '' ? signer : request.proposer,
       ...textIn('value_text', request.value),
-      ...(request.metadata.length === 0 ? {} : { metadata: presentJson(request.metadata) }),
-      ...textIn('metadata_text', request.metadata),
+      ...(metadata.length === 0 ? {} : { metadata: presentJson(metadata) }),
+      ...textIn('metadata_text', metadata),
       signed_by: { kind: envelope.signer.kind, id: signer },
     },
   };

@@ -1,6 +1,7 @@
 import type { ClientSigner } from '@concordat/crypto';
 import {
   clientId,
+  type Delegation,
   type Digest,
   type Envelope,
   equalBytes,
@@ -11,6 +12,7 @@ import {
   type Millis,
   type Request,
   reservedClientKeys,
+  signDelegation,
   stateBytesMaxOf,
   swarmId,
   toBase64Url,
@@ -19,8 +21,6 @@ import {
   type AtRevision,
   attestedBytes,
   type Changes,
-  type Delegation,
-  delegationBytes,
   encodeStateRequest,
   requestBytesMax,
   isAttested,
@@ -362,10 +362,8 @@ export class SignedChannel implements Channel {
       this.submit(submitter, envelope, terms);
     const envelopes = new Envelopes(signer, trust.genesis.table, nonces, submit, afterTurn);
     if (session === undefined) return { signer, envelopes };
-    const signature = trust.signer.sign(
-      delegationBytes(this.swarmId, clientId(trust.primitives.hash, session.publicKey)),
-    );
-    return { signer, envelopes, as: { key: toBase64Url(trust.signer.publicKey), signature: toBase64Url(signature) } };
+    const as = signDelegation({ hash: trust.primitives.hash, swarmId: this.swarmId }, trust.signer, session.publicKey);
+    return { signer, envelopes, as };
   }
 
   /**

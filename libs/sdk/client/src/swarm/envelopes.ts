@@ -68,6 +68,9 @@ const isPlain = (request: Request): boolean =>
 export const isInadmissible = ({ bytes, requests }: Envelope, table: EpochTable): boolean =>
   bytes.length > table.batchBytesMax || !requests.every(isWellFormed);
 
+/** Signs the envelopes of one key. `extraBytes` is the most that it adds to the requests of an envelope. */
+export type EnvelopeSigner = Pick<ClientSigner, 'signEnvelope'> & { readonly extraBytes?: number };
+
 /** The nonce counter of one signing key. All code that signs with that key must share the counter. */
 export interface Nonces {
   next: bigint;
@@ -89,7 +92,7 @@ export class Envelopes<Outcome> {
   private readonly bytesMax: number;
 
   constructor(
-    private readonly signer: ClientSigner,
+    private readonly signer: EnvelopeSigner,
     table: EpochTable,
     private readonly nonces: Nonces,
     /** Submits an envelope. It is called in nonce order. */
@@ -98,7 +101,7 @@ export class Envelopes<Outcome> {
     private readonly afterTurn = (flush: () => void): void => void setTimeout(flush, 0),
   ) {
     this.requestsMax = Math.min(ENVELOPE_MAX.requests, table.batchRequestsMax, table.nonceWindow);
-    this.bytesMax = Math.min(ENVELOPE_MAX.bytes, wireLimits(table).envelopeBytesMax);
+    this.bytesMax = Math.min(ENVELOPE_MAX.bytes, wireLimits(table).envelopeBytesMax) - (signer.extraBytes ?? 0);
   }
 
   /**
@@ -125,7 +128,7 @@ export class Envelopes<Outcome> {
           fail(terms.signal.reason);
           continue;
         }
-        const size = HEAD_BYTES.request + request.value.length + request.metadata.length;
+        const size = HEAD_BYTES.request + request.proposer.length + request.value.length + request.metadata.length;
         if (part.length === this.requestsMax || bytes + size > this.bytesMax) {
           this.signAndDeliver(part);
           [part, bytes] = [[], HEAD_BYTES.envelope];

@@ -23,7 +23,7 @@ import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { retryOverloads } from './back-off';
 import { SwarmBallots } from './ballots';
 import { parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
-import { Envelopes, type Placed } from './envelopes';
+import type { Placed } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
 import {
   isTemporary,
@@ -45,6 +45,7 @@ import {
 } from './links/link';
 import type { LiveFrame } from './live-frames';
 import { createSignedAccess } from './signed-access';
+import { SignedProposals } from './signed-proposals';
 import { SignedWrite } from './signed-write';
 import { createStateFeatures, type StateFeatures } from './state-features';
 import type { Submitted } from './submitter';
@@ -137,7 +138,7 @@ export class SwarmClient extends Closable {
   readonly apps: SwarmApps;
   private readonly features: StateFeatures;
   private readonly closed = new AbortController();
-  private readonly envelopes: Envelopes<Submitted> | undefined;
+  private readonly signed: SignedProposals | undefined;
   private readonly unsigned: UnsignedProposals;
   /**
    * The ids of this client's recently decided proposals, in a newer and an older set. If a member does not know one of
@@ -164,11 +165,9 @@ export class SwarmClient extends Closable {
     this.apps = features.apps;
     this.features = features;
     if (trust === undefined || access === undefined) return;
-    const { proofs, submitter, nonces, confirmer } = access;
+    const { proofs, confirmer } = access;
     this.proofs = proofs;
-    this.envelopes = new Envelopes(trust.signer, trust.genesis.table, nonces, (envelope, terms) =>
-      submitter.submit(envelope, terms),
-    );
+    this.signed = new SignedProposals(link, trust, access);
     this.ownBallots = new SwarmBallots(link, trust, proofs, features.closing);
     this.confirmer = confirmer;
     if (parts.confirmsAtOnce === true) confirmer.start();
@@ -214,8 +213,8 @@ export class SwarmClient extends Closable {
    * ```
    */
   async propose(value: unknown, options: ProposeOptions = {}): Promise<string> {
-    if (this.envelopes === undefined) return (await this.submitUnsigned(value, options, false)).proposal_id;
-    const { outcome, index } = await this.sign(this.envelopes, value, options, false);
+    if (this.signed === undefined) return (await this.submitUnsigned(value, options, false)).proposal_id;
+    const { outcome, index } = await this.sign(this.signed, value, options, false);
     return idOf(outcome.envelope, index);
   }
 
@@ -235,9 +234,9 @@ export class SwarmClient extends Closable {
    */
   async decide(value: unknown, options: ProposeOptions = {}): Promise<Decision> {
     const knownEpoch = this.proofs?.epochs.newest.epoch ?? 0;
-    const decision = await (this.envelopes === undefined
+    const decision = await (this.signed === undefined
       ? this.read(await this.submitUnsigned(value, options, true))
-      : this.decisionIn(await this.sign(this.envelopes, value, options, true), options));
+      : this.decisionIn(await this.sign(this.signed, value, options, true), options));
     if (decision.certificate.epoch < knownEpoch)
       throw new UnprovenError(
         `the certificate of ${decision.proposalId} is from an epoch that had ended before the request`,
@@ -402,7 +401,7 @@ export class SwarmClient extends Closable {
 
   /** Signs a value, and submits it in one envelope with the other proposals made in this event-loop iteration. */
   private sign(
-    envelopes: Envelopes<Submitted>,
+    signed: SignedProposals,
     value: unknown,
     options: ProposeOptions,
     wait: boolean,
@@ -416,7 +415,7 @@ export class SwarmClient extends Closable {
       value: utf8.encode(proposedText(value)),
       metadata: metadata === undefined ? new Uint8Array(0) : utf8.encode(proposedText(metadata)),
     };
-    return envelopes.add(request, { wait, timeoutMs, signal, startMs: performance.now() });
+    return signed.add(request, { wait, timeoutMs, signal, startMs: performance.now() });
   }
 
   private async decisionIn(

@@ -20,8 +20,7 @@ export interface Trust extends EpochTrust {
   /** The client's id, if `signer` has a key that replaces an earlier one. */
   readonly clientId?: string | undefined;
   /**
-   * Creates a signer with a new session key, which acts for this client in the shared state. If absent, `signer` signs
-   * everything.
+   * Creates a signer with a new session key, which acts for this client. If absent, `signer` signs everything.
    */
   readonly createSession?: () => ClientSigner;
   /**

@@ -1,0 +1,95 @@
+import type { ClientSigner } from '@concordat/crypto';
+import {
+  canCarryDelegation,
+  clientId,
+  type Delegation,
+  delegationFieldBytes,
+  hasDelegatedProposals,
+  type Request,
+  signDelegation,
+  swarmId,
+  withDelegation,
+} from '@concordat/protocol';
+import { type EnvelopeSigner, Envelopes, type Placed, type SubmitOptions } from './envelopes';
+import type { SwarmLink } from './links/link';
+import type { SignedAccess } from './signed-access';
+import { type Submitted, Submitter } from './submitter';
+import type { Trust } from './trust';
+
+/** A key that only this client has, with the delegation of the shared key. */
+interface Session {
+  readonly as: Delegation;
+  readonly proposer: string;
+  readonly envelopes: Envelopes<Submitted>;
+}
+
+const delegatedSigner = (signer: ClientSigner, as: Delegation): EnvelopeSigner => ({
+  extraBytes: delegationFieldBytes(as),
+  signEnvelope: ({ firstNonce, requests }) =>
+    signer.signEnvelope({
+      firstNonce,
+      requests: requests.map((each, index) =>
+        index === 0 ? { ...each, metadata: withDelegation(each.metadata, as) } : each,
+      ),
+    }),
+});
+
+/**
+ * Chooses the key that signs a proposal (Spec §9.14). Processes that share a key would use each other's nonces, so each
+ * client signs with its own session key if the swarm's protocol allows that.
+ *
+ * The choice is final. A rejection is not signed, and a Byzantine member can keep an envelope that it claims to have
+ * rejected. If the client then signed the value with another key or nonce, that member could have it decided twice.
+ */
+export class SignedProposals {
+  private readonly own: Envelopes<Submitted>;
+  private session: Session | undefined;
+
+  constructor(
+    private readonly link: SwarmLink,
+    private readonly trust: Trust,
+    private readonly access: SignedAccess,
+  ) {
+    const { nonces, submitter } = access;
+    this.own = new Envelopes(trust.signer, trust.genesis.table, nonces, submitter.submit.bind(submitter));
+  }
+
+  /** Signs and submits a proposal, in one envelope with the others of this event-loop iteration. */
+  add(request: Request, terms: SubmitOptions): Promise<Placed<Submitted>> {
+    const { createSession, isKeyShared = false } = this.trust;
+    if (!isKeyShared || createSession === undefined) return this.own.add(request, terms);
+    if (!this.hasDelegations) return this.addBeforeUpgrade(request, terms);
+    const { as, proposer, envelopes } = (this.session ??= this.openSession(createSession()));
+    return canCarryDelegation(request, as)
+      ? envelopes.add({ ...request, proposer }, terms)
+      : this.own.add(request, terms);
+  }
+
+  private get hasDelegations(): boolean {
+    return hasDelegatedProposals(this.access.proofs.epochs.newest.table);
+  }
+
+  /** Adds a proposal while the newest known epoch has no delegations. The swarm may have been upgraded since. */
+  private async addBeforeUpgrade(request: Request, terms: SubmitOptions): Promise<Placed<Submitted>> {
+    const { confirmer, proofs } = this.access;
+    if (!confirmer.isPrepared) await confirmer.prepare(terms);
+    if (this.hasDelegations) return this.add(request, terms);
+    try {
+      return await this.own.add(request, terms);
+    } catch (thrown) {
+      // A client whose nonces are rejected gets no certificate, from which it would learn of an upgrade.
+      if (terms.signal?.aborted !== true) void proofs.reach(Infinity);
+      throw thrown;
+    }
+  }
+
+  private openSession(signer: ClientSigner): Session {
+    const { link, trust } = this;
+    const { hash } = trust.primitives;
+    const as = signDelegation({ hash, swarmId: swarmId(hash, trust.genesis) }, trust.signer, signer.publicKey);
+    const submitter = new Submitter(link, { ...trust, signer }, this.access.proofs);
+    const submit = submitter.submit.bind(submitter);
+    const envelopes = new Envelopes(delegatedSigner(signer, as), trust.genesis.table, { next: 1n }, submit);
+    return { as, proposer: clientId(hash, trust.signer.publicKey), envelopes };
+  }
+}
