@@ -8,6 +8,7 @@ import json
 import os
 import time
 import urllib.parse
+import warnings
 import weakref
 from collections.abc import AsyncIterator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, cast
@@ -38,6 +39,8 @@ from .unsigned import Unsigned
 
 _RECENT_DECISIONS_MAX = 4096
 _SENT_ONCE = {route.http for route in OPERATIONS.values() if not route.idempotent}
+_SIGNED_FIELDS = ("category", "priority", "metadata")
+_warned_fields: set[tuple[str, str]] = set()
 _SWARMS: weakref.WeakSet[Swarm] = weakref.WeakSet()
 
 
@@ -53,6 +56,15 @@ def _after_fork() -> None:
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_after_fork)
+
+
+def _warn_of_unknown(call: str, fields: Json) -> None:
+    """Warns once about each field that a signed proposal ignores. Members reject unknown fields of an unsigned one."""
+    for name, value in fields.items():
+        if name not in _SIGNED_FIELDS and value is not None and (call, name) not in _warned_fields:
+            _warned_fields.add((call, name))
+            known = ", ".join(("timeout", *_SIGNED_FIELDS))
+            warnings.warn(f"{call} ignores the unknown option {name!r}; its options are {known}", stacklevel=3)
 
 
 def _accepted(answer: Any, *texts: str) -> Any:
@@ -264,6 +276,7 @@ class Swarm:
             proposal_id = swarm.propose({"replicas": 7}, priority="high")
         """
         if self._proposer:
+            _warn_of_unknown("propose", fields)
             return self._proposer.propose(value, timeout, fields)
         response = retry_overloads(
             lambda left: self.call("propose", timeout=5, **self._unsigned(value, left, fields)), timeout
@@ -281,6 +294,7 @@ class Swarm:
             print(decision["proposal_id"], decision["decided_value"])
         """
         if self._proposer:
+            _warn_of_unknown("decide", fields)
             known_epoch = self._proofs.known_epoch
             decided = self._proposer.decide(value, timeout, fields)
             is_current = decided["certificate"]["epoch"] >= known_epoch

@@ -5,7 +5,7 @@ export const APP_CLIENT = [
   {
     name: 'client-ignores-app-option',
     rule: 'A client refuses a misspelt option for the idempotency key.',
-    patches: [patch('client/apps/app-functions', 'checkOptions(options, ...ownOptions);', '')],
+    patches: [patch('client/apps/app-functions', 'checkOptions(`${owner}.call`, options);', 'void 0;')],
     killers: [test('client/apps/swarm-app', 'are refused before a request is sent if idempotentKey would be ignored')],
   },
   {

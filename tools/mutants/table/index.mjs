@@ -76,6 +76,7 @@ import { STATE_CLIENT } from './state-client.mjs';
 import { STORED_RESULTS } from './stored-results.mjs';
 import { SUSPENSION } from './suspension.mjs';
 import { CLIENT_CLOSING } from './client-closing.mjs';
+import { CLIENT_OPTIONS } from './client-options.mjs';
 import { LOCK_REQUESTS } from './lock-requests.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
 import { STATE_SCHEDULES } from './state-schedules.mjs';
@@ -175,6 +176,7 @@ export const MUTANTS = [
   ...SUSPENSION,
   ...LOCK_REQUESTS,
   ...CLIENT_CLOSING,
+  ...CLIENT_OPTIONS,
   ...EPOCH_CONFIRMATION,
   ...EPOCH_CACHE,
   ...UNORDERED_READS,

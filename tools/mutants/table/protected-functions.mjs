@@ -195,7 +195,9 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-beside-started-one',
     section: '15',
     rule: 'Equal actions are checked again before a start.',
-    patches: [patch('client/actions/run-action', 'await earlier.checkEqual(ticket.key, options, ticket);', '')],
+    patches: [
+      patch('client/actions/run-action', 'await earlier.checkEqual(ticket.key, callOptionsOf(options), ticket);', ''),
+    ],
     killers: [test('client/actions/run-action', 'blocks a call that was approved before the equal action started')],
   },
   {

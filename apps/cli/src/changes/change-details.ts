@@ -1,4 +1,4 @@
-import { type PendingChange, type PolicyTerms } from '@concordat/client';
+import { type CallOptions, type PendingChange, type PolicyTerms } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { type DeployApp, policyWithDefaults } from '@concordat/shared-state';
 import { keyName, namesOf } from '@concordat/shared-state/display-names';
@@ -19,15 +19,16 @@ const AS_TEXT = { json: false };
 
 async function policyDetails(swarm: StateClient, terms: PolicyTerms, options: ReviewOptions): Promise<ChangeDetails> {
   const empty = { name: terms.name, kinds: [], requesters: [], executors: [], rule: 'majority' } as const;
-  const before = (await existingPolicy(swarm.tickets, terms.name, options)) ?? policyWithDefaults(empty, 0);
+  const limits = { timeoutMs: options.timeoutMs };
+  const before = (await existingPolicy(swarm.tickets, terms.name, limits)) ?? policyWithDefaults(empty, 0);
   const after = policyWithDefaults(terms, before.version);
-  const records = await recordsIn(swarm, [before, after], options);
+  const records = await recordsIn(swarm, [before, after], limits);
   const names = namesOf([...records.values()], keyName);
   const warnings = [...keyWarnings(swarm, { before, after }, records, options), ...tierWarnings(after)];
   return { names, effects: policyDifferences(before, after, names), warnings };
 }
 
-async function deployEffects(swarm: StateClient, request: DeployApp, options: ReviewOptions): Promise<string[]> {
+async function deployEffects(swarm: StateClient, request: DeployApp, options: CallOptions): Promise<string[]> {
   const before = await existingApp(swarm, request.app, options);
   if (before === undefined) return [];
   const changed = changedParts(before, request).join(', ') || 'nothing';
@@ -41,8 +42,9 @@ export async function detailsOf(
   options: ReviewOptions,
 ): Promise<ChangeDetails> {
   const { change } = pending;
+  const limits = { timeoutMs: options.timeoutMs };
   const replacement = replacementIn(change);
-  if (replacement !== undefined) return replacementDetails(swarm, replacement, pending, options);
+  if (replacement !== undefined) return replacementDetails(swarm, replacement, pending, limits);
   if (change.kind !== 'state') return { names: {}, effects: [] };
   const { request } = change;
   if (request.op === 'set_policy') return policyDetails(swarm, request as unknown as PolicyTerms, options);
@@ -51,11 +53,11 @@ export async function detailsOf(
   if (request.op === 'set_access' && request['closed'] === true)
     return {
       names: {},
-      effects: (await unadmittedKeys(swarm, options)).map((key) => `refuses ${unadmittedText(key)}`),
+      effects: (await unadmittedKeys(swarm, limits)).map((key) => `refuses ${unadmittedText(key)}`),
     };
   const names = await namesIn(swarm, request, AS_TEXT);
   const deployed = deployIn(change);
-  if (deployed !== undefined) return { names, effects: await deployEffects(swarm, deployed, options) };
+  if (deployed !== undefined) return { names, effects: await deployEffects(swarm, deployed, limits) };
   const effects = ['writers', 'readers'].flatMap((list) => {
     const ids = request[list];
     return Array.isArray(ids) ? `sets the ${list} to ${cellText(clientTexts(ids as string[], names))}` : [];

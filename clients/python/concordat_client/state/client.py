@@ -101,14 +101,22 @@ class State:
         return cast(Listed, self._latest("list", at_least, timeout, **fields))
 
     def put(
-        self, key: str, value: str, *, lease: LeaseLike | int | None = None, timeout: float = TIMEOUT_SECONDS
+        self,
+        key: str,
+        value: str,
+        *,
+        if_revision: int | None = None,
+        lease: LeaseLike | int | None = None,
+        timeout: float = TIMEOUT_SECONDS,
     ) -> int:
         """Writes a key, and returns the new revision. With `lease`, the key is deleted when that lease ends.
+
+        With `if_revision`, raises StateError CONFLICT unless that is the key's revision, which is 0 for an absent key.
 
         Example:
             revision = swarm.state.put("config/model", "large")
         """
-        return self._put(key, value, None, lease, timeout)
+        return self._put(key, value, if_revision, lease, timeout)
 
     def create(
         self, key: str, value: str, *, lease: LeaseLike | int | None = None, timeout: float = TIMEOUT_SECONDS

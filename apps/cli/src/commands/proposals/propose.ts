@@ -66,7 +66,7 @@ async function propose(value: string, options: ProposeOptions, session: Session)
     return await proposeThroughMember(value, options, session);
   } catch (thrown) {
     const { context } = session.target;
-    const { proposer, unanimous, cert, ...terms } = options;
+    const { proposer, unanimous, cert, server: _, ...terms } = options;
     const isOwnMemberDown =
       thrown instanceof NoMemberError && thrown.failures.some(({ code }) => code === 'OTHER_PARTY');
     // Only a member records a proposer's name, or asks all members for their approval.

@@ -76,7 +76,9 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
   const linkOf = ticketLinks(options, session);
   return withSwarm(options, session, async (swarm) => {
     const { tickets } = swarm;
-    const ticket = await requestTicket(tickets, await withAgain(tickets, request, options), options);
+    const ticket = await requestTicket(tickets, await withAgain(tickets, request, options), {
+      timeoutMs: options.timeoutMs,
+    });
     const links = await voteLinks(swarm, ticket, linkOf(ticket.id));
     output.result({ ...ticket, ...linkFields(links) }, () => String(ticket.id));
     const warning = request.costMax === undefined ? costWarning(ticket) : undefined;

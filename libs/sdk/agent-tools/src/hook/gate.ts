@@ -108,8 +108,9 @@ export class Gate {
     };
     const attempt = attemptOf(call);
     const verdicts = new Verdicts(tickets, command);
+    const limits = { timeoutMs, signal };
     const options: ActionOptions = {
-      ...{ waitMs, timeoutMs, signal, command },
+      ...{ ...limits, waitMs, command },
       warn: (message) => warn(`${message} in the rules file.`),
       // The other ticket may have to be settled by the user, who should learn that at once.
       onBlocked: (error) => {
@@ -117,7 +118,7 @@ export class Gate {
       },
     };
     try {
-      const { ticket, repeated } = await new TicketSeries(tickets, call, terms).withCall(options, (described) =>
+      const { ticket, repeated } = await new TicketSeries(tickets, call, terms).withCall(limits, (described) =>
         runAction(tickets, described, startExecutor(this.swarm, tickets, described.request, attempt), options),
       );
       if (repeated) return await linked(verdicts.refusal(ticket), ticket);
@@ -125,7 +126,7 @@ export class Gate {
       dropOldest(this.started, STARTS_REMEMBERED_MAX);
       return await linked(verdicts.allow(ticket), ticket);
     } catch (thrown) {
-      return linked(await verdicts.ofError(thrown, options), thrown instanceof StateError ? thrown.ticket : undefined);
+      return linked(await verdicts.ofError(thrown, limits), thrown instanceof StateError ? thrown.ticket : undefined);
     }
   }
 

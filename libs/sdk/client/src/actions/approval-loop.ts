@@ -1,4 +1,5 @@
 import type { Ticket } from '@concordat/shared-state';
+import { callOptionsOf } from '../state/channel';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { isTemporary } from '../swarm/errors';
@@ -89,18 +90,21 @@ export class ApprovalLoop<Result> {
 
   private async select(): Promise<Ticket> {
     const select = (options: CallOptions): Promise<Ticket> => this.steps.select(options);
-    this.ticket = await (this.obstacle === undefined ? select(this.options) : this.inTime(this.obstacle, select));
+    this.ticket = await (this.obstacle === undefined
+      ? select(callOptionsOf(this.options))
+      : this.inTime(this.obstacle, select));
     return this.ticket;
   }
 
   /** Waits for the votes on a ticket. Withdraws the ticket if its approvers were replaced, and throws if too few can vote. */
   private async decided(ticket: Ticket): Promise<Ticket> {
     if (ticket.state !== 'asked') return ticket;
-    const { tickets, options } = this;
+    const { tickets } = this;
+    const options = callOptionsOf(this.options);
     const outlook = await outlookOf(tickets, ticket, options);
     if (outlook === 'stranded') throw tooFewApprovers(ticket);
     if (outlook === 'replaced') return withdraw(tickets, ticket, 'its approvers were replaced', options);
-    if (this.announced !== ticket.id) await options.onWaiting?.(ticket);
+    if (this.announced !== ticket.id) await this.options.onWaiting?.(ticket);
     this.announced = ticket.id;
     this.ticket = await this.inTime(stillWaiting(ticket), ({ signal }) =>
       this.parts.feeds.decision(ticket, signal, async (changed, voters) => {

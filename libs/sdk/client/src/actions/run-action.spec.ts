@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
 import type { StateError } from '../state/state-error';
+import { OPTIONS } from '../options/option-table';
 import { ApprovalScene } from '../testing/approval-scene';
 import { linkOfProtocol } from '../testing/state-link';
 import { PAYMENT } from '../testing/ticket-scene';
@@ -28,7 +29,10 @@ type Fields = Partial<TicketRequest & ActionCall & ActionOptions & { disk: strin
 
 async function pay(fields: Fields = {}) {
   const { disk = 'disk', client: { tickets } = scene.payer } = fields;
-  const request = { kind: 'pay', key: 'first', arguments: PAYMENT, costMax: 90, ...fields };
+  const terms = Object.entries(fields).filter(([name]) =>
+    OPTIONS['the request for a ticket'].some((own) => own === name),
+  );
+  const request = { kind: 'pay', key: 'first', arguments: PAYMENT, costMax: 90, ...Object.fromEntries(terms) };
   const executor = storeExecutor(tickets, request, await fileStore(join(folder, disk)), effect);
   const options = { command: (words: readonly string[]) => words.join(' '), warn: jest.fn(), onWaiting: scene.approve };
   return runAction(tickets, { request, keyedBy: 'default', ...fields }, executor, { ...options, ...fields });

@@ -1,5 +1,6 @@
 import type { Ticket } from '@concordat/shared-state';
 import { withPolicyAdvice } from '../approvals/local-setup';
+import { callOptionsOf } from '../state/channel';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { EarlierRun } from '../tickets/action-markers';
@@ -61,7 +62,7 @@ class ActionSteps {
     if (ticket.state === 'granted') {
       await executor.beforeStart?.(ticket);
       // An equal action may have started during the wait for votes.
-      await earlier.checkEqual(ticket.key, options, ticket);
+      await earlier.checkEqual(ticket.key, callOptionsOf(options), ticket);
     } else if ((await earlier.recordOf(ticket)) === 'running') throw stillRunning(ticket);
     else if (!earlier.isStartedHere(ticket))
       throw ticket.state === 'unsure' ? earlier.unsure(ticket) : stillRunning(ticket);

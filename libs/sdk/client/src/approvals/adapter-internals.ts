@@ -2,6 +2,7 @@ import { callerIdOf } from '@concordat/shared-state';
 import { AFTER_0_3_0, hasEqualSearch, SEARCH_PROTOCOL } from '../actions/loop-client';
 import { listShared } from '../actions/shared-reads';
 import { hasRun, isUnfinished, isUnstarted, isUnused } from '../actions/ticket-states';
+import { checkOptions } from '../options/check-options';
 import { completed, itemsOr } from '../tickets/lazy-results';
 import { resultJson } from '../tickets/result-json';
 import { withApprovalSwarm } from './approval-swarm';
@@ -12,6 +13,6 @@ import { notifyOnce } from './recent-calls';
 export const ADAPTER_INTERNALS = {
   ...{ callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused },
   ...{ AFTER_0_3_0, hasEqualSearch, listShared, SEARCH_PROTOCOL },
-  ...{ callingPath, notifyOnce, withApprovalSwarm },
+  ...{ callingPath, checkOptions, notifyOnce, withApprovalSwarm },
   ...{ completed, itemsOr, resultJson },
 };

@@ -1,4 +1,5 @@
 import { endOfWait } from '../actions/approval-loop';
+import { checkOptions } from '../options/check-options';
 import { checkStoredResult } from '../tickets/outcomes';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
@@ -49,18 +50,12 @@ export interface RequireApprovalOptions<Arguments extends unknown[], Result = un
   readonly store?: TicketStore<unknown> | string | undefined;
 }
 
-const NAMES: readonly string[] = [
-  ...['kind', 'key', 'repeat', 'reuse', 'cost', 'resource', 'purpose', 'again'],
-  ...['context', 'swarm', 'store', 'storedResult', 'waitMs', 'timeoutMs', 'signal', 'onWaiting'],
-];
-
 /** Throws a TypeError or RangeError for unusable options. A misspelt `key` or `cost` would remove a protection. */
-export function checkOptions<Arguments extends unknown[]>(
+export function checkApprovalOptions<Arguments extends unknown[]>(
   kind: string,
   options: RequireApprovalOptions<Arguments, never>,
 ): void {
-  const unknown = Object.keys(options).find((name) => !NAMES.includes(name));
-  if (unknown !== undefined) throw new TypeError(`${unknown}: unknown option; the options are ${NAMES.join(', ')}`);
+  checkOptions('requireApproval', options);
   if (!/^[\w.:-]{1,64}$/.test(kind))
     throw new TypeError(
       `kind: must be 1 to 64 letters, digits or _ . : -, not ${JSON.stringify(kind)}; pass an option such as { kind: 'pay' }`,

@@ -11,7 +11,7 @@ import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketedResult } from '../tickets/with-ticket';
 import { ADAPTER_INTERNALS } from './adapter-internals';
-import { checkOptions, type RequireApprovalOptions } from './approval-options';
+import { checkApprovalOptions, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
 import { MOVE_STATE, writableStore } from './default-files';
 import { describeCall } from './describe-call';
@@ -98,7 +98,7 @@ function protect<Arguments extends unknown[], Result>(
   identity: Caller | undefined,
 ): ProtectedFunction<Arguments, Result> {
   const { kind = fn.name } = options;
-  checkOptions(kind, options);
+  checkApprovalOptions(kind, options);
   const source = String(fn);
   const caller = options.kind === undefined ? identity : undefined;
 

@@ -1,8 +1,8 @@
 import { FUNCTION_NAME } from '@concordat/shared-state';
+import { checkOptions } from '../options/check-options';
 import { checkedRequest } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { inputText } from './app-json';
-import type { OptionsCheck } from './known-options';
 import type { AppCallOptions, AppModule, ProbedName, SwarmApp } from './types';
 
 type Op = 'call_app' | 'query_app';
@@ -35,19 +35,20 @@ function methodsOf(invoke: Invoke): SwarmApp['calls'] {
 /** Returns the calls and queries of an application. `execute` runs them on a swarm, or in the test kit. */
 export function appFunctions<Module extends AppModule>(
   app: string,
-  checkOptions: OptionsCheck,
+  owner: 'app' | 'testApp',
   execute: Execute,
 ): Omit<SwarmApp<Module>, 'watch'> {
   checkedRequest({ op: 'get_app', app });
   const invoker =
-    (op: Op, ...ownOptions: string[]): Invoke =>
+    (op: Op): Invoke =>
     async (name, input, options = {}) => {
-      checkOptions(options, ...ownOptions);
+      if (op === 'call_app') checkOptions(`${owner}.call`, options);
+      else checkOptions(`${owner}.query`, options as CallOptions);
       const { idempotencyKey, ...limits } = options;
       const request = { op, app, function: name, input: inputText(input), idempotency_key: idempotencyKey };
       return JSON.parse((await execute(request, limits)).output) as unknown;
     };
-  const call = invoker('call_app', 'idempotencyKey');
+  const call = invoker('call_app');
   const query = invoker('query_app');
   const untyped: Omit<SwarmApp, 'watch'> = {
     name: app,

@@ -1,5 +1,6 @@
 import { unlessThrown } from '@concordat/protocol';
 import { appPrefix, type Change } from '@concordat/shared-state';
+import { checkOptions } from '../options/check-options';
 import { checkProtocol } from '../state/protocol-check';
 import { checkedRequest } from '../state/state-error';
 import type { SwarmState } from '../state/swarm-state';
@@ -7,7 +8,6 @@ import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
 import { appFunctions } from './app-functions';
 import { callWithKey } from './keyed-call';
-import { checkReleasedOptions } from './known-options';
 import { APPLICATIONS, orderOnApps } from './swarm-apps';
 import type { AppChange, AppModule, SwarmApp } from './types';
 
@@ -36,14 +36,16 @@ export function createApp<Module extends AppModule>(
   }
 
   return {
-    ...appFunctions<Module>(app, checkReleasedOptions, (request, options) =>
+    ...appFunctions<Module>(app, 'app', (request, options) =>
       request.idempotency_key === undefined
         ? orderOnApps(parts, request, options)
         : callWithKey(parts, request, options),
     ),
     watch(prefix = '', options = {}) {
+      checkOptions('app.watch', options);
       checkedRequest({ op: 'list', prefix });
-      return converted(state.watch(appPrefix(app) + prefix, { ...options, of: 'keys' }), options);
+      const { after, timeoutMs, signal } = options;
+      return converted(state.watch(appPrefix(app) + prefix, { after, timeoutMs, signal }), options);
     },
   };
 }

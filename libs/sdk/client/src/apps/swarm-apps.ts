@@ -6,10 +6,10 @@ import {
   type RestorePage,
   type StateOperationName,
 } from '@concordat/shared-state';
-import { order, type Outcome } from '../state/channel';
+import { checkOptions } from '../options/check-options';
+import { callOptionsOf, order, type Outcome } from '../state/channel';
 import { checkProtocol, type RequestParts } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
-import { checkAppOptions } from './known-options';
 import type { DeployOptions } from './types';
 
 export const APPLICATIONS = { isIn: hasAdmittedClients, requirement: 'applications require protocol 4' };
@@ -44,6 +44,7 @@ export class SwarmApps {
 
   /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
   async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
+    checkOptions('apps.deploy', options);
     // If a JavaScript program omits the options, the error names the missing `callers`.
     const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
     if (typeof code === 'string' && utf8Length(code) > APP_BOUNDS.codeBytes)
@@ -60,20 +61,20 @@ export class SwarmApps {
    * if there is no previous code, as after a rollback. Requires protocol 5.
    */
   async rollback(name: string, options: CallOptions = {}): Promise<AppSummary> {
-    checkAppOptions(options);
+    checkOptions('apps.rollback', options);
     const { version, sha256 } = await this.get(name, { ...options, previous: true });
     return (await orderOnApps(this.parts, { op: 'rollback_app', app: name, version, sha256 }, options)).app;
   }
 
   /** Makes calls fail with `HALTED`. One operator suffices if the terms have `lonePause`. Requires protocol 5. */
   async pause(name: string, options: CallOptions = {}): Promise<AppSummary> {
-    checkAppOptions(options);
+    checkOptions('apps.pause', options);
     return (await orderOnApps(this.parts, { op: 'pause_app', app: name }, options, APP_REPAIRS)).app;
   }
 
   /** Ends a pause. Requires protocol 5. */
   async resume(name: string, options: CallOptions = {}): Promise<AppSummary> {
-    checkAppOptions(options);
+    checkOptions('apps.resume', options);
     return (await orderOnApps(this.parts, { op: 'resume_app', app: name }, options, APP_REPAIRS)).app;
   }
 
@@ -87,16 +88,18 @@ export class SwarmApps {
    * step fails, the application stays removed, and the swarm's next writes delete the rest.
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
+    checkOptions('apps.remove', options);
     let { more } = await orderOnApps(this.parts, { op: 'remove_app', app: name }, options);
     while (more) {
       // Every write continues the deletion, and this write has no other effect.
       await order(this.parts.channel, { op: 'renew', leases: [] }, options);
-      more = (await this.list(options)).some((app) => app.name === name && app.status === 'removed');
+      more = (await this.list(callOptionsOf(options))).some((app) => app.name === name && app.status === 'removed');
     }
   }
 
   /** Lists the applications, sorted by name. */
   async list(options: CallOptions = {}): Promise<readonly AppSummary[]> {
+    checkOptions('apps.list', options);
     return (await orderOnApps(this.parts, { op: 'list_apps' }, options)).apps;
   }
 
@@ -105,6 +108,7 @@ export class SwarmApps {
    * the version, code and functions are those to which a rollback returns.
    */
   async get(name: string, options: CallOptions & { readonly previous?: true } = {}): Promise<AppDetails> {
+    checkOptions('apps.get', options);
     const { previous, ...limits } = options;
     const feature = previous === undefined ? APPLICATIONS : APP_REPAIRS;
     return (await orderOnApps(this.parts, { op: 'get_app', app: name, previous }, limits, feature)).app;

@@ -10,7 +10,8 @@ import {
   signApproval,
   signWithdrawal,
 } from '@concordat/shared-state';
-import { callLimitsOf, order } from '../state/channel';
+import { checkOptions } from '../options/check-options';
+import { callLimitsOf, callOptionsOf, order } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import { checkedRequest, checkRevision, invalid } from '../state/state-error';
 import type { CallOptions, WatchOptions } from '../state/types';
@@ -62,6 +63,7 @@ export class SwarmChanges {
 
   /** Lists the operators and all pending changes. */
   async list(options: CallOptions = {}): Promise<ChangeList> {
+    checkOptions('changes.list', options);
     await this.checkProtocol(options);
     const changes: PendingChange[] = [];
     for (;;) {
@@ -80,14 +82,18 @@ export class SwarmChanges {
     readonly pending: PendingChange | null;
     readonly applied: AppliedChange | null;
   }> {
+    checkOptions('changes.get', options);
     await this.checkProtocol(options);
     return order(this.parts.channel, { op: 'get_change', id }, options);
   }
 
   /** Approves a change with the client's key, which must belong to an operator or a member. */
   async approve(change: OperatorChange, options: ApprovalOptions = {}): Promise<ApprovalOutcome> {
+    checkOptions('changes.approve', options);
     const { trust } = this;
-    return this.submit(signApproval(identityOf(trust), await this.prepare(change, options), trust.signer), options);
+    const limits = callOptionsOf(options);
+    const draft = await this.prepare(change, { ...limits, lifeMs: options.lifeMs });
+    return this.submit(signApproval(identityOf(trust), draft, trust.signer), limits);
   }
 
   /**
@@ -102,17 +108,19 @@ export class SwarmChanges {
 
   /** Returns what a key that stays offline must sign to approve a change. */
   async prepare(change: OperatorChange, options: ApprovalOptions = {}): Promise<ChangeDraft> {
+    checkOptions('changes.prepare', options);
     const { lifeMs = APPROVAL_LIFE_MS } = options;
     if (!Number.isSafeInteger(lifeMs) || lifeMs < 1 || lifeMs > LIFE_MS_MAX)
       throw invalid('lifeMs', `must be an integer from 1 to ${LIFE_MS_MAX}`);
     const unsigned = { op: 'approve_change', change, revision: 0, expires_at: 0, key: '-', signature: '-' };
     const checked = checkedRequest(unsigned) as ChangeApproval;
-    const { revision } = await this.get(NO_CHANGE, options);
+    const { revision } = await this.get(NO_CHANGE, callOptionsOf(options));
     return { change: checked.change, revision, expires_at: approvalExpiry(this.parts.channel, lifeMs) };
   }
 
   /** Submits an approval that any operator or member has signed. Repeating the call is safe. */
   async submit(approval: ChangeApproval, options: CallOptions = {}): Promise<ApprovalOutcome> {
+    checkOptions('changes.submit', options);
     await this.checkProtocol(options);
     return submitApproval(this.parts.channel, approval, callLimitsOf(options));
   }
@@ -122,19 +130,23 @@ export class SwarmChanges {
    * true if one of them was counted.
    */
   async withdraw(id: string, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('changes.withdraw', options);
     const { trust } = this;
-    const { revision } = await this.get(id, options);
-    return this.submitWithdrawal(signWithdrawal(identityOf(trust).swarmId, id, revision, trust.signer), options);
+    const limits = callOptionsOf(options);
+    const { revision } = await this.get(id, limits);
+    return this.submitWithdrawal(signWithdrawal(identityOf(trust).swarmId, id, revision, trust.signer), limits);
   }
 
   /** Submits a withdrawal that any operator or member has signed. Resolves like `withdraw`. */
   async submitWithdrawal(withdrawal: ChangeWithdrawal, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('changes.submitWithdrawal', options);
     await this.checkProtocol(options);
     return (await order(this.parts.channel, { ...withdrawal, op: 'withdraw_change' }, options)).withdrawn;
   }
 
   /** Yields the changes as they are applied. */
   async *watch(options: Omit<WatchOptions, 'of'> = {}): AsyncGenerator<WatchedChange, void> {
+    checkOptions('changes.watch', options);
     await this.checkProtocol(options);
     const { channel, closed } = this.parts;
     checkRevision('after', options.after);

@@ -18,7 +18,8 @@ import {
   type SetAccess,
   type SetShare,
 } from '@concordat/shared-state';
-import { order, type Outcome } from '../state/channel';
+import { checkOptions } from '../options/check-options';
+import { callOptionsOf, order, type Outcome } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
@@ -61,11 +62,13 @@ export class SwarmClients {
 
   /** Looks up a client by its id, by the id of any key that it has had, or as `party/name`. A name refers to the client that took it last, even if it is revoked. */
   async get(client: string, options: CallOptions = {}): Promise<AdmittedClient | null> {
-    return (await this.getMany([client], options))[0] ?? null;
+    checkOptions('clients.get', options);
+    return (await this.getMany([client], callOptionsOf(options)))[0] ?? null;
   }
 
   /** Looks up any number of clients as `get` does. The results are in the order of `clients`. */
   async getMany(clients: readonly string[], options: CallOptions = {}): Promise<(AdmittedClient | null)[]> {
+    checkOptions('clients.getMany', options);
     const found: (AdmittedClient | null)[] = [];
     for (let start = 0; start < clients.length; start += CLIENT_BOUNDS.listed) {
       const page = clients.slice(start, start + CLIENT_BOUNDS.listed);
@@ -76,9 +79,12 @@ export class SwarmClients {
 
   /** Lists the clients of one party or of all, except those that were freed. */
   async list(
-    { party }: { readonly party?: string | undefined } = {},
+    filter: { readonly party?: string | undefined } = {},
     options: CallOptions = {},
   ): Promise<AdmittedClient[]> {
+    checkOptions('clients.list', options);
+    checkOptions('the filter of clients.list', filter);
+    const { party } = filter;
     const clients: AdmittedClient[] = [];
     let after: string | undefined;
     do {
@@ -91,31 +97,37 @@ export class SwarmClients {
 
   /** Reports the quota of the client with the id `client`, or else the shares of all parties and of the pool. */
   quotas(
-    { client }: { readonly client?: string | undefined } = {},
+    filter: { readonly client?: string | undefined } = {},
     options: CallOptions = {},
   ): Promise<AccessRules & { readonly quotas: readonly QuotaReport[] }> {
-    return this.order({ op: 'get_quotas', client }, options);
+    checkOptions('clients.quotas', options);
+    checkOptions('the filter of clients.quotas', filter);
+    return this.order({ op: 'get_quotas', client: filter.client }, options);
   }
 
   /** Admits a client, or replaces its role, quota and expiry. Requires the key of the party's member. */
   async admit(admission: Omit<AdmitClient, 'op'>, options: CallOptions = {}): Promise<AdmittedClient> {
+    checkOptions('clients.admit', options);
     return (await this.order({ ...admission, op: 'admit_client' }, options)).client;
   }
 
   /** Records an invitation, and resolves with its `invited_at`. Requires the key of the party's member, and protocol 5. */
   async invite(party: string, person: string, options: CallOptions = {}): Promise<number> {
+    checkOptions('clients.invite', options);
     await checkProtocol(this.parts, INVITATIONS, options);
     return (await this.order({ op: 'invite_person', party, person }, options)).invited_at;
   }
 
   /** Ends all open invitations of a person. Resolves with false if `invite` has never named her. Requires the same key. */
   async withdrawInvitations(party: string, person: string, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('clients.withdrawInvitations', options);
     await checkProtocol(this.parts, INVITATIONS, options);
     return (await this.order({ op: 'withdraw_invitations', party, person }, options)).was_invited;
   }
 
   /** Revokes a client's key permanently. Requires the key of its party's member, or an operator key. */
   async revoke(id: string, options: CallOptions = {}): Promise<AdmittedClient> {
+    checkOptions('clients.revoke', options);
     return (await this.order({ op: 'revoke_client', id }, options)).client;
   }
 
@@ -140,6 +152,7 @@ export class SwarmClients {
    * await operator.clients.replaceKey(id, payer.clients.proveKey(id));
    */
   async replaceKey(id: string, { key, proof }: NewClientKey, options: CallOptions = {}): Promise<AdmittedClient> {
+    checkOptions('clients.replaceKey', options);
     await checkProtocol(this.parts, REPLACEMENT, options);
     return (await this.order({ op: 'replace_client_key', id, key, proof }, options)).client;
   }
@@ -150,6 +163,7 @@ export class SwarmClients {
    * the first step, and `after` continues from the `next` in the result of that change.
    */
   async free(id: string, options: CallOptions & { readonly after?: string | undefined } = {}): Promise<Freed> {
+    checkOptions('clients.free', options);
     const total = { keys: 0, leases: 0, tickets: 0, kept_keys: 0, kept_tickets: 0 };
     let { after } = options;
     do {
@@ -166,6 +180,7 @@ export class SwarmClients {
     limits: Omit<SetShare, 'op' | 'party'>,
     options: CallOptions = {},
   ): Promise<readonly QuotaReport[]> {
+    checkOptions('clients.setShare', options);
     return (await this.order({ ...limits, op: 'set_share', party }, options)).quotas;
   }
 
@@ -174,6 +189,7 @@ export class SwarmClients {
    * ownership by party. Requires an operator key.
    */
   async setAccess(rules: Omit<SetAccess, 'op'>, options: CallOptions = {}): Promise<AccessRules> {
+    checkOptions('clients.setAccess', options);
     if (rules.owners_by_party !== undefined) await checkProtocol(this.parts, OWNERSHIP, options);
     return this.order({ ...rules, op: 'set_access' }, options);
   }

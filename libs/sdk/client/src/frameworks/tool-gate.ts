@@ -221,12 +221,14 @@ export async function waitForAll<Paused extends { readonly gate: ToolGate; reado
   paused: readonly Paused[],
   options: WaitForVotesOptions,
 ): Promise<(Paused & { readonly reason: string | undefined })[]> {
+  internals.checkOptions('waitForVotes', options);
+  const { waitMs, signal } = options;
   const waits = paused.map((each) => ({ each, stop: new AbortController() }));
   try {
     return await Promise.all(
       waits.map(async ({ each, stop }) => ({
         ...each,
-        reason: await each.gate.wait(each.call, { ...options, signal: anyOf(stop.signal, options.signal) }),
+        reason: await each.gate.wait(each.call, { waitMs, signal: anyOf(stop.signal, signal) }),
       })),
     );
   } finally {

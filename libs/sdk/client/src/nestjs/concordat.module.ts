@@ -6,6 +6,7 @@ import {
   type OnApplicationShutdown,
 } from '@nestjs/common';
 import { connect, type ConnectOptions, SwarmClient } from '../index';
+import { checkOptions } from '../options/check-options';
 import { ConcordatHealthIndicator } from './health-indicator';
 
 /** A provider that `forRootAsync` accepts as `useClass` or `useExisting`. */
@@ -78,6 +79,7 @@ export class ConcordatModule {
 
   /** Connects with options that come from other providers, such as a `ConfigService`. */
   static forRootAsync(options: ConcordatModuleAsyncOptions): DynamicModule {
+    checkOptions('ConcordatModule.forRootAsync', options);
     return withClient(ConfigurableModuleClass.registerAsync(options));
   }
 }

@@ -1,4 +1,5 @@
 import type { SwarmClient } from '../index';
+import { checkOptions } from '../options/check-options';
 
 /** The options of a health check. */
 export interface ConcordatHealthOptions {
@@ -33,9 +34,10 @@ export class ConcordatHealthIndicator {
    */
   async isHealthy<Key extends string = 'concordat'>(
     key = 'concordat' as Key,
-    { timeoutMs = TIMEOUT_MS }: ConcordatHealthOptions = {},
+    options: ConcordatHealthOptions = {},
   ): Promise<ConcordatHealthResult<Key>> {
-    const message = await this.problem(timeoutMs);
+    checkOptions('isHealthy', options);
+    const message = await this.problem(options.timeoutMs ?? TIMEOUT_MS);
     const health = message === undefined ? { status: 'up' } : { status: 'down', message };
     return { [key]: health } as ConcordatHealthResult<Key>;
   }

@@ -1,4 +1,5 @@
 import { BOUNDS, type Outcomes } from '@concordat/shared-state';
+import { checkOptions } from '../options/check-options';
 import { disposal } from '../swarm/disposal';
 import { reasonsOf } from '../swarm/errors';
 import { isLockedOut } from '../swarm/links/access-refusals';
@@ -127,7 +128,10 @@ export class Leases {
         return lease.ended.signal;
       },
       leftMs: () => (checkHeld() ? Math.max(0, remainingMs(lease)) : 0),
-      revoke: (options = {}) => this.revoke(lease, options),
+      revoke: (options = {}) => {
+        checkOptions('lease.revoke', options);
+        return this.revoke(lease, options);
+      },
       // A failed revocation must not replace the block's result. The lease is no longer renewed, so it expires.
       ...disposal(() => this.revoke(lease, {}).catch(() => undefined)),
     };

@@ -1,9 +1,11 @@
 import { RefusedRequest } from '../ask-members';
+import { checkOptions } from '../options/check-options';
 import { disposal } from '../swarm/disposal';
 import { isTemporary, UnprovenError } from '../swarm/errors';
 import { isDeniedWrite } from '../swarm/links/access-refusals';
 import { setLongTimer } from '../swarm/waiting';
 import { isDiskFull } from '../swarm/write-outcome';
+import { callOptionsOf } from './channel';
 import { hasCode, StateError, type StateErrorCode } from './state-error';
 import type { HeldLease, HeldLock } from './types';
 
@@ -60,7 +62,10 @@ export const heldLock = (name: string, fence: number, lease: HeldLease): HeldLoc
     return lease.signal;
   },
   leftMs: () => lease.leftMs(),
-  release: (options) => lease.revoke(options),
+  release(options = {}) {
+    checkOptions('lock.release', options);
+    return lease.revoke(callOptionsOf(options));
+  },
   ...disposal(() => lease.revoke().catch(() => undefined)),
 });
 

@@ -6,6 +6,7 @@ import { linkOfProtocol, type StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { heartbeatStore } from '../tickets/heartbeat-store';
 import { withTicket } from '../tickets/with-ticket';
+import { Locks } from './locks';
 import { RUNNING_WAIT_MS } from './running-work';
 import type { HeldLock } from './types';
 
@@ -107,8 +108,8 @@ describe('a client that closes while a function of withLock runs', () => {
 
   it('does not start a function whose lock is granted as the client closes', async () => {
     const { state } = client;
-    const lock = state.lock.bind(state);
-    jest.spyOn(state, 'lock').mockImplementation((name) => lock(name).finally(() => void client.close()));
+    const lock = await settled(state.lock('a'));
+    jest.spyOn(Locks.prototype, 'take').mockImplementationOnce(() => (void client.close(), Promise.resolve(lock)));
     const work = jest.fn();
     expect(await settled(failureOf(state.withLock('a', work)))).toMatchObject(CLOSED);
     expect([work.mock.calls, holdersOf('a')]).toEqual([[], []]);

@@ -6,6 +6,7 @@ import {
   type LockState,
   type StateOperationName,
 } from '@concordat/shared-state';
+import { checkOptions } from '../options/check-options';
 import { SwarmError, UnreachableError } from '../swarm/errors';
 import { call, type LinkOptions, UNVERIFIED } from '../swarm/links/link';
 import { type Channel, order, type Outcome, callLimitsOf } from './channel';
@@ -76,6 +77,7 @@ export class SwarmState {
    * ```
    */
   async get(key: string, options: GetOptions = {}): Promise<KeyAnswer> {
+    checkOptions('state.get', options);
     const { channel } = this;
     const level = levelOf(options, ['latest', 'any', 'proven']);
     if (level === 'latest') return this.latest({ op: 'get', key }, options);
@@ -98,6 +100,7 @@ export class SwarmState {
    * to get the next page.
    */
   async list(prefix: string, options: ListOptions = {}): Promise<ListAnswer> {
+    checkOptions('state.list', options);
     const { after, limit = BOUNDS.keysAtOnce, keysOnly = false, atLeast = 0 } = options;
     const page = { prefix, ...(after !== undefined && { after }), limit, keys_only: keysOnly };
     if (levelOf(options, ['latest', 'any']) === 'latest') return this.latest({ op: 'list', ...page }, options);
@@ -109,22 +112,24 @@ export class SwarmState {
   /**
    * Writes a key, and resolves with the new revision.
    *
-   * @throws A {@link StateError}. After the code `UNKNOWN_OUTCOME`, the write may have been executed: check before you
-   * retry.
+   * @throws A {@link StateError}. The code `CONFLICT` means that `ifRevision` differs from the key's revision, and comes
+   * with the current `entry`. After `UNKNOWN_OUTCOME`, the write may have been executed: check before you retry.
    * @example
    * ```ts
    * const revision = await swarm.state.put('config/model', 'large');
    * ```
    */
-  put(key: string, value: string, options: PutOptions = {}): Promise<number> {
-    return this.write({ key, value }, options);
+  async put(key: string, value: string, options: PutOptions = {}): Promise<number> {
+    checkOptions('state.put', options);
+    return this.write({ key, value, if_revision: options.ifRevision }, options);
   }
 
   /**
    * Writes a key only if it does not exist, and resolves with the new revision. Otherwise rejects with a `CONFLICT`
    * error that contains the key's current `entry`.
    */
-  create(key: string, value: string, options: PutOptions = {}): Promise<number> {
+  async create(key: string, value: string, options: Omit<PutOptions, 'ifRevision'> = {}): Promise<number> {
+    checkOptions('state.create', options);
     return this.write({ key, value, if_revision: 0 }, options);
   }
 
@@ -132,7 +137,13 @@ export class SwarmState {
    * Writes a key only if the key was last changed at `revision`, and resolves with the new revision. Otherwise rejects
    * with a `CONFLICT` error that contains the key's current `entry`.
    */
-  async update(key: string, value: string, revision: number, options: PutOptions = {}): Promise<number> {
+  async update(
+    key: string,
+    value: string,
+    revision: number,
+    options: Omit<PutOptions, 'ifRevision'> = {},
+  ): Promise<number> {
+    checkOptions('state.update', options);
     // Reject a missing revision, which would make this an unconditional put.
     checkRevision('revision', typeof revision === 'number' ? revision : NaN);
     return this.write({ key, value, if_revision: revision }, options);
@@ -142,7 +153,8 @@ export class SwarmState {
    * Deletes a key. In the result, `deleted` is 0 if the key did not exist. If `ifRevision` is set and differs from the
    * key's revision, the call rejects with `CONFLICT`.
    */
-  delete(key: string, options: CallOptions & { readonly ifRevision?: number | undefined } = {}): Deleted {
+  async delete(key: string, options: CallOptions & { readonly ifRevision?: number | undefined } = {}): Deleted {
+    checkOptions('state.delete', options);
     return this.order({ op: 'delete', key, if_revision: options.ifRevision }, options);
   }
 
@@ -151,6 +163,7 @@ export class SwarmState {
    * If a step fails, the earlier steps remain in effect.
    */
   async deletePrefix(prefix: string, options: CallOptions = {}): Deleted {
+    checkOptions('state.deletePrefix', options);
     for (let deleted = 0; ;) {
       const step = await this.order({ op: 'delete_prefix', prefix }, options);
       deleted += step.deleted;
@@ -171,6 +184,7 @@ export class SwarmState {
    * ```
    */
   txn(transaction: Transaction, options: CallOptions = {}): Promise<TransactionAnswer> {
+    checkOptions('state.txn', options);
     return this.order({ ...transaction, op: 'txn' }, options);
   }
 
@@ -187,6 +201,7 @@ export class SwarmState {
    * ```
    */
   watch(prefix: string, options: WatchOptions = {}): AsyncGenerator<Change, void, void> {
+    checkOptions('state.watch', options);
     const { of = 'keys', signal } = options;
     checkedRequest({ op: 'list', prefix });
     checkRevision('after', options.after);
@@ -202,6 +217,7 @@ export class SwarmState {
    * contains every change up to the `revision` that it returns.
    */
   async changes(prefix: string, after: number, options: CallOptions = {}): Promise<Changes> {
+    checkOptions('state.changes', options);
     checkedRequest({ op: 'list', prefix });
     checkRevision('after', after);
     return pageAfter(this.channel, { of: 'keys', prefix, after }, callLimitsOf(options));
@@ -219,6 +235,7 @@ export class SwarmState {
    * ```
    */
   async lease(ttlMs: number, options: CallOptions = {}): Promise<HeldLease> {
+    checkOptions('state.lease', options);
     this.closing.signal.throwIfAborted();
     return this.leases.grant(ttlMs, options);
   }
@@ -228,11 +245,13 @@ export class SwarmState {
    * client closes.
    */
   async grant(ttlMs: number, options: CallOptions = {}): Promise<number> {
+    checkOptions('state.grant', options);
     return (await this.order({ op: 'grant', ttl_ms: ttlMs }, options)).lease;
   }
 
   /** Ends a lease, and resolves with the new revision. Only the lease's owner or an operator may do so. */
   async revoke(lease: number, options: CallOptions = {}): Promise<number> {
+    checkOptions('state.revoke', options);
     return (await this.order({ op: 'revoke', lease }, options)).revision;
   }
 
@@ -253,7 +272,8 @@ export class SwarmState {
    * ```
    */
   lock(name: string, options: LockOptions = {}): Promise<HeldLock> {
-    return this.semaphore(name, 1, options);
+    checkOptions('state.lock', options);
+    return this.take(name, 1, options);
   }
 
   /**
@@ -272,8 +292,9 @@ export class SwarmState {
     work: (lock: Pick<HeldLock, 'name' | 'fence' | 'lease' | 'signal' | 'leftMs'>) => T | PromiseLike<T>,
     options: LockOptions = {},
   ): Promise<T> {
+    checkOptions('state.withLock', options);
     if (typeof work !== 'function') throw invalid('work', 'must be a function: call withLock(name, work, options)');
-    const lock = await this.lock(name, options);
+    const lock = await this.take(name, 1, options);
     try {
       const result = await this.running.run(this.closing.signal, () => work(lock));
       lock.signal.throwIfAborted();
@@ -289,16 +310,17 @@ export class SwarmState {
    * `holders`.
    */
   elect(name: string, value: string, options: Omit<LockOptions, 'value'> = {}): Promise<HeldLock> {
-    return this.semaphore(name, 1, { ...options, value });
+    checkOptions('state.elect', options);
+    return this.take(name, 1, { ...options, value });
   }
 
   /**
    * Acquires one permit of a lock that up to `permits` callers can hold concurrently. All callers must pass the same
    * `permits`, or the call rejects with `CONFLICT`.
    */
-  async semaphore(name: string, permits: number, options: LockOptions = {}): Promise<HeldLock> {
-    this.closing.signal.throwIfAborted();
-    return this.locks.take(name, permits, options);
+  semaphore(name: string, permits: number, options: LockOptions = {}): Promise<HeldLock> {
+    checkOptions('state.semaphore', options);
+    return this.take(name, permits, options);
   }
 
   /**
@@ -311,11 +333,13 @@ export class SwarmState {
     lease: number,
     options: CallOptions & Pick<LockOptions, 'value'> = {},
   ): Promise<number | null> {
+    checkOptions('state.acquire', options);
     return (await this.order({ op: 'acquire', name, lease, value: options.value, queue: false }, options)).fence;
   }
 
   /** Reads the holders and waiters of a lock. The read is linearizable. */
   async holders(name: string, options: CallOptions = {}): Promise<LockState> {
+    checkOptions('state.holders', options);
     return (await this.order({ op: 'get_lock', name }, options)).lock;
   }
 
@@ -327,6 +351,7 @@ export class SwarmState {
     limits: Partial<Limits>,
     options: CallOptions = {},
   ): Promise<{ readonly revision: number; readonly limits: Limits }> {
+    checkOptions('state.setLimits', options);
     return this.order({ ...limits, op: 'set_limits' }, options);
   }
 
@@ -342,6 +367,7 @@ export class SwarmState {
     writers: readonly string[] | null,
     options: CallOptions & { readonly readers?: readonly string[] | undefined } = {},
   ): Promise<{ readonly revision: number }> {
+    checkOptions('state.setNamespace', options);
     return this.order({ op: 'set_namespace', prefix, writers, readers: options.readers }, options);
   }
 
@@ -349,6 +375,11 @@ export class SwarmState {
   close(): Promise<void> {
     this.closing.abort(new SwarmError('the client is closed'));
     return this.leases.close(this.running);
+  }
+
+  private async take(name: string, permits: number, options: LockOptions): Promise<HeldLock> {
+    this.closing.signal.throwIfAborted();
+    return this.locks.take(name, permits, options);
   }
 
   private order<Op extends StateOperationName>(

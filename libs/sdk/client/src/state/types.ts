@@ -56,8 +56,10 @@ export interface ListAnswer {
   readonly more: boolean;
 }
 
-/** The options of `state.put`, `state.create` and `state.update`. */
+/** The options of `state.put`. `state.create` and `state.update` have all but `ifRevision`. */
 export interface PutOptions extends CallOptions {
+  /** Writes only if the key was last changed at this revision, or with 0 if it does not exist. */
+  readonly ifRevision?: number | undefined;
   /** A lease of this client, or its id. The key is deleted when the lease ends. */
   readonly lease?: number | HeldLease | undefined;
 }

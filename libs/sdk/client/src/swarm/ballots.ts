@@ -5,6 +5,7 @@ import { ballotCastBytes, equalBytes, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import { verifyBallot, type BallotProof } from '../ballots/verify-ballot';
 import { verifyBallotPaper, voteFor, type OpenedPaper } from '../ballots/verify-ballot-paper';
+import { checkOptions } from '../options/check-options';
 import { NotDecidedError, UnprovenError } from './errors';
 import { call, type LinkOptions, type SwarmLink } from './links/link';
 import { SignedWrite } from './signed-write';
@@ -49,6 +50,7 @@ export class SwarmBallots {
 
   /** Opens a ballot, and resolves with its id. */
   async open(question: BallotOptions, options: Partial<LinkOptions> = {}): Promise<string> {
+    checkOptions('ballots.open', options);
     return (await call(this.link, 'open_ballot', question as RequestOf<'open_ballot'>, options)).ballot;
   }
 
@@ -67,6 +69,7 @@ export class SwarmBallots {
     choice: string,
     options: Partial<LinkOptions> & { readonly open?: boolean; readonly reason?: string } = {},
   ): Promise<void> {
+    checkOptions('ballots.vote', options);
     const { open = false, reason = '', ...asking } = options;
     const { signer } = this.trust;
     const paper = await this.paper(ballot, asking);
@@ -99,6 +102,7 @@ export class SwarmBallots {
    * the record is invalid.
    */
   async outcome(ballot: string, options: Partial<LinkOptions> = {}): Promise<BallotProof> {
+    checkOptions('ballots.outcome', options);
     return underAny([options.signal, this.closed], async (signal) => {
       for (let polls = 1; ; polls++) {
         const record = await this.recordOf(ballot, { ...options, signal });

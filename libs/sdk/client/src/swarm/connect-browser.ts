@@ -2,6 +2,7 @@ import { portableClientSigner, portablePrimitives } from '@concordat/crypto/port
 import { genesisFromJson } from '@concordat/protocol';
 import { browserEpochStore } from '../epochs/browser-epoch-store';
 import { checkedPin, type EpochPin } from '../epochs/epoch-pin';
+import { checkOptions } from '../options/check-options';
 import { HttpLink } from './links/http-link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import { SwarmClient } from './swarm-client';
@@ -42,6 +43,7 @@ const openSocket: OpenSocket = (url, protocols) => new WebSocket(url, protocols)
  * ```
  */
 export function connect(options: BrowserConnectOptions): SwarmClient {
+  checkOptions('browser connect', options);
   const { servers, genesis: json, pin, privateKey, token } = options;
   const clientId = checkedClientId(options);
   const link = new HttpLink(typeof servers === 'string' ? [servers] : servers, openSocket, token);

@@ -12,6 +12,7 @@ import type { AppModule, SwarmApp, UntypedModule } from '../apps/types';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
 import type { EpochPin } from '../epochs/epoch-pin';
+import { checkOptions } from '../options/check-options';
 import { noOrchestrator, type SwarmSecurityStatus } from '../protection/security-status';
 import { callLimitsOf } from '../state/channel';
 import type { SwarmState } from '../state/swarm-state';
@@ -117,6 +118,12 @@ const BEHIND_MS = 10;
 /** The minimum number of recent proposal ids that a client remembers as decided. */
 const DECIDED_MAX = 4_096;
 
+const linkOptionsOf = ({ timeoutMs, signal, headers }: Partial<LinkOptions>): Partial<LinkOptions> => ({
+  signal,
+  ...(timeoutMs !== undefined && { timeoutMs }),
+  ...(headers !== undefined && { headers }),
+});
+
 const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /**
@@ -213,6 +220,7 @@ export class SwarmClient extends Closable {
    * ```
    */
   async propose(value: unknown, options: ProposeOptions = {}): Promise<string> {
+    checkOptions('swarm.propose', options);
     if (this.signed === undefined) return (await this.submitUnsigned(value, options, false)).proposal_id;
     const { outcome, index } = await this.sign(this.signed, value, options, false);
     return idOf(outcome.envelope, index);
@@ -233,6 +241,7 @@ export class SwarmClient extends Closable {
    * ```
    */
   async decide(value: unknown, options: ProposeOptions = {}): Promise<Decision> {
+    checkOptions('swarm.decide', options);
     const knownEpoch = this.proofs?.epochs.newest.epoch ?? 0;
     const decision = await (this.signed === undefined
       ? this.read(await this.submitUnsigned(value, options, true))
@@ -250,7 +259,9 @@ export class SwarmClient extends Closable {
    * Fetches a proposal's decision, and verifies it if the client has a genesis. Rejects with a {@link NotDecidedError}
    * if the proposal is not decided.
    */
-  async decision(proposalId: string, { signal }: Pick<ProposeOptions, 'signal'> = {}): Promise<Decision> {
+  async decision(proposalId: string, options: Pick<ProposeOptions, 'signal'> = {}): Promise<Decision> {
+    checkOptions('swarm.decision', options);
+    const { signal } = options;
     return this.decided.some((ids) => ids.has(proposalId))
       ? this.decisionElsewhere(proposalId, { signal })
       : this.lookUp(proposalId, { signal });
@@ -269,11 +280,11 @@ export class SwarmClient extends Closable {
    *   for (const { proposal_id, value } of batch.decisions) console.log(proposal_id, value);
    * ```
    */
-  watch({ after, signal }: { readonly after?: number; readonly signal?: AbortSignal } = {}): AsyncGenerator<
-    WatchedBatch,
-    void,
-    void
-  > {
+  watch(
+    options: { readonly after?: number; readonly signal?: AbortSignal } = {},
+  ): AsyncGenerator<WatchedBatch, void, void> {
+    checkOptions('swarm.watch', options);
+    const { after, signal } = options;
     const f = this.proofs?.epochs.newest.f ?? 1;
     return untilAny([signal, this.features.closing], (ended) => followBatches(this.parts.link, after, f, ended));
   }
@@ -287,8 +298,10 @@ export class SwarmClient extends Closable {
    */
   events(
     events: readonly string[],
-    { name = 'client', signal }: { readonly name?: string; readonly signal?: AbortSignal } = {},
+    options: { readonly name?: string; readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<LiveFrame, void, void> {
+    checkOptions('swarm.events', options);
+    const { name = 'client', signal } = options;
     return untilAny([signal, this.features.closing], (ended) => followEvents(this.parts.link, name, events, ended));
   }
 
@@ -298,6 +311,7 @@ export class SwarmClient extends Closable {
    */
   call<N extends CallName>(name: N, ...rest: CallArguments<N, Partial<LinkOptions>>): Promise<AnswerOf<N>> {
     const [request, options] = rest;
+    checkOptions<'swarm.call', Partial<LinkOptions>>('swarm.call', options);
     return retryOverloads(options?.timeoutMs ?? ANSWER_MS, options?.signal, (leftMs) => {
       const limits = leftMs === undefined ? options : { ...options, timeoutMs: leftMs };
       return call(this.parts.link, name, ...([request, limits] as typeof rest));
@@ -313,6 +327,7 @@ export class SwarmClient extends Closable {
    * Rejects with an UnreachableError if no quorum responds, and with a TypeError if the client has no genesis.
    */
   async confirmedEpoch(options: CallOptions = {}): Promise<EpochPin> {
+    checkOptions('swarm.confirmedEpoch', options);
     if (this.confirmer === undefined || this.proofs === undefined)
       throw new TypeError('confirmedEpoch requires the genesis, from which epochs are verified');
     await this.confirmer.confirmed(callLimitsOf(options));
@@ -321,8 +336,9 @@ export class SwarmClient extends Closable {
   }
 
   /** Fetches the status of the swarm, as reported by one member. */
-  status(options: Pick<ProposeOptions, 'signal'> = {}): Promise<AnswerOf<'get_cluster_status'> & AnyFields> {
-    return this.call('get_cluster_status', {}, options);
+  status(options: Partial<LinkOptions> = {}): Promise<AnswerOf<'get_cluster_status'> & AnyFields> {
+    checkOptions('swarm.status', options);
+    return this.call('get_cluster_status', {}, linkOptionsOf(options));
   }
 
   /**
@@ -335,7 +351,9 @@ export class SwarmClient extends Closable {
    * const { security, consensus } = await swarm.getSwarmSecurityStatus();
    * ```
    */
-  async getSwarmSecurityStatus({ signal }: Pick<ProposeOptions, 'signal'> = {}): Promise<SwarmSecurityStatus> {
+  async getSwarmSecurityStatus(options: Pick<ProposeOptions, 'signal'> = {}): Promise<SwarmSecurityStatus> {
+    checkOptions('swarm.getSwarmSecurityStatus', options);
+    const { signal } = options;
     try {
       return await this.call('get_security_status', {}, { signal, timeoutMs: SECURITY_STATUS_MS });
     } catch (thrown) {
@@ -346,18 +364,17 @@ export class SwarmClient extends Closable {
   }
 
   /** Fetches one member's explanation of why a proposal is not decided, and what would help. */
-  why(
-    proposalId: string,
-    options: Pick<ProposeOptions, 'signal'> = {},
-  ): Promise<AnswerOf<'explain_proposal'> & AnyFields> {
-    return this.call('explain_proposal', { proposal_id: proposalId }, options);
+  why(proposalId: string, options: Partial<LinkOptions> = {}): Promise<AnswerOf<'explain_proposal'> & AnyFields> {
+    checkOptions('swarm.why', options);
+    return this.call('explain_proposal', { proposal_id: proposalId }, linkOptionsOf(options));
   }
 
   /**
    * Relays a member's signed consensus vote to the other members, for a member that cannot reach the broker (Spec
    * §13.2). To vote on a ticket or in a ballot, use `tickets.vote` or `ballots.vote`.
    */
-  async relayVote(vote: AnyFields, options: Pick<ProposeOptions, 'signal'> = {}): Promise<void> {
+  async relayVote(vote: AnyFields, options: Pick<ProposeOptions, keyof CallOptions> = {}): Promise<void> {
+    checkOptions('swarm.relayVote', options);
     await this.ask('vote', vote, options);
   }
 

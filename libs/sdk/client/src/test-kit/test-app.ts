@@ -1,15 +1,13 @@
 import { APP_BOUNDS, type AtRevision, type StateOperation } from '@concordat/shared-state';
-import { checkAppOptions, rejectUnknownOptions } from '../apps/known-options';
 import { appFunctions } from '../apps/app-functions';
 import { SwarmApps } from '../apps/swarm-apps';
 import type { AppModule, UntypedModule } from '../apps/types';
+import { checkOptions } from '../options/check-options';
 import { order } from '../state/channel';
 import type { RequestParts } from '../state/protocol-check';
 import { directStore } from './direct-store';
 import { LocalMember } from './local-member';
 import type { TestApp, TestAppOptions, TestTerms } from './types';
-
-const TERMS = ['quotaBytes', 'sandbox'];
 
 /** Connects the client's own code to the member, so that a request is checked and fails as on a swarm. */
 function partsOf(member: LocalMember, caller: string | null): RequestParts {
@@ -35,7 +33,7 @@ export async function testApp<Module extends AppModule = UntypedModule>(
   code: string,
   options: TestAppOptions = {},
 ): Promise<TestApp<Module>> {
-  rejectUnknownOptions(options, [...TERMS, 'name', 'quiet']);
+  checkOptions('testApp', options);
   const { name = 'test', quiet = false, ...firstTerms } = options;
   const member = new LocalMember((text) => (quiet ? undefined : console.log(text)));
   let quotaBytes: number = APP_BOUNDS.defaultQuotaBytes;
@@ -47,7 +45,7 @@ export async function testApp<Module extends AppModule = UntypedModule>(
     const parts = partsOf(member, caller);
     // Sealing turns an assignment such as `app.caller = 'alice'` into an error.
     return Object.seal({
-      ...appFunctions<Rules>(name, checkAppOptions, (request, limits) => order(parts.channel, request, limits)),
+      ...appFunctions<Rules>(name, 'testApp', (request, limits) => order(parts.channel, request, limits)),
       store,
       get time() {
         return member.time;
@@ -61,7 +59,7 @@ export async function testApp<Module extends AppModule = UntypedModule>(
       as: appFor<Rules>,
       async deploy<Next extends AppModule>(next: string, terms: TestTerms = {}): Promise<TestApp<Next>> {
         checkCode(next);
-        rejectUnknownOptions(terms, TERMS);
+        checkOptions('testApp.deploy', terms);
         const all = { ...terms, quotaBytes: terms.quotaBytes ?? quotaBytes, callers: 'anybody' } as const;
         quotaBytes = (await new SwarmApps(parts).deploy(name, next, all)).quota_bytes;
         return appFor(caller);

@@ -60,6 +60,8 @@ export class StoreAccess<Transaction> {
    * ran.
    */
   hasStoppedWaiting = false;
+  /** The options for the call's requests to the swarm. */
+  readonly options: CallOptions;
   private readonly key: string;
   private readonly timeoutMs: number;
   private readonly waitMs: number;
@@ -68,8 +70,9 @@ export class StoreAccess<Transaction> {
     readonly store: TicketStore<Transaction>,
     private readonly swarmId: string,
     private readonly id: number | undefined,
-    readonly options: StoreWaitOptions,
+    options: StoreWaitOptions,
   ) {
+    this.options = { timeoutMs: options.timeoutMs, signal: options.signal };
     this.key = `${store.id}/${swarmId}/${id ?? ''}`;
     this.timeoutMs = timerMs(options.timeoutMs ?? TIMEOUT_MS);
     const { waitMs = this.timeoutMs } = options;

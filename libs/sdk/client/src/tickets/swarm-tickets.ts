@@ -14,7 +14,8 @@ import {
 } from '@concordat/shared-state';
 import type { LoopParts } from '../actions/loop-client';
 import { currentPolicy } from '../actions/replaced-approvers';
-import { type Channel, order } from '../state/channel';
+import { checkOptions } from '../options/check-options';
+import { callOptionsOf, type Channel, order } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import { RunningWork } from '../state/running-work';
 import { checkedRequest, checkRevision, invalid } from '../state/state-error';
@@ -125,6 +126,8 @@ export class SwarmTickets {
    * ```
    */
   async request(action: TicketRequest, options: CallOptions = {}): Promise<Ticket> {
+    checkOptions('tickets.request', options);
+    checkOptions('the request for a ticket', action);
     const { kind, key, resource, purpose, costMax, lifeMs, again, salt } = action;
     const request = {
       op: 'ask',
@@ -150,6 +153,7 @@ export class SwarmTickets {
    * no longer stored.
    */
   argumentsOf(ticket: Ticket, options: CallOptions = {}): Promise<string | null> {
+    checkOptions('tickets.argumentsOf', options);
     return readArguments(this.channel, ticket, options);
   }
 
@@ -167,6 +171,7 @@ export class SwarmTickets {
    * ```
    */
   async awaitApproval(action: TicketRequest, options: AwaitApprovalOptions = {}): Promise<Ticket> {
+    checkOptions('tickets.awaitApproval', options);
     return awaitApproval(this, { ...action, arguments: JSON.parse(argumentsText(action.arguments)) }, options);
   }
 
@@ -177,6 +182,7 @@ export class SwarmTickets {
 
   /** Reads a ticket's current state. Rejects with `UNKNOWN_TICKET` if it does not exist. */
   async get(id: TicketId, options: CallOptions = {}): Promise<Ticket> {
+    checkOptions('tickets.get', options);
     return (await order(this.channel, { op: 'get_ticket', ticket: ticketIdOf(id) }, options)).ticket;
   }
 
@@ -185,6 +191,7 @@ export class SwarmTickets {
    * the ticket is `partial` if it has shrunk, or is hidden from this client.
    */
   async find(kind: string, key: string, options: FindTicketOptions = {}): Promise<Ticket | null> {
+    checkOptions('tickets.find', options);
     const question = { op: 'find_ticket', kind, key } as const;
     const { ticket } = await order(this.channel, question, options);
     const { action } = options;
@@ -207,6 +214,7 @@ export class SwarmTickets {
    * ```
    */
   async equal(subject: TicketAction | Ticket, options: EqualTicketsOptions = {}): Promise<EqualTickets> {
+    checkOptions('tickets.equal', options);
     const question = { ...equalQuestion(subject), ignore: options.ignore, by_position: options.byPosition };
     await this.requireProtocol(5, 'finding equal actions', options);
     // A ticket that ends between two pages can be on both.
@@ -231,6 +239,7 @@ export class SwarmTickets {
     filter: TicketFilter = {},
     options: CallOptions = {},
   ): Promise<TicketOutcomes['list_tickets'] & { readonly revision: number }> {
+    checkOptions('tickets.list', options);
     return order(this.channel, { ...filter, op: 'list_tickets' }, options);
   }
 
@@ -249,6 +258,7 @@ export class SwarmTickets {
    * ```
    */
   async wait(ticketOrId: Ticket | TicketId, options: TicketWaitOptions = {}): Promise<Ticket> {
+    checkOptions('tickets.wait', options);
     return waitForTicket(this.parts, ticketOrId, options);
   }
 
@@ -257,6 +267,7 @@ export class SwarmTickets {
    * or the client closes. Rejects with `COMPACTED` if the changes are no longer stored.
    */
   async *watch(options: TicketWatchOptions = {}): AsyncGenerator<TicketChange, void, void> {
+    checkOptions('tickets.watch', options);
     const { kind, signal } = options;
     checkRevision('after', options.after);
     checkedRequest({ op: 'list_tickets', kind });
@@ -281,6 +292,7 @@ export class SwarmTickets {
     approve: boolean,
     options: CallOptions & { readonly reason?: string | undefined } = {},
   ): Promise<Ticket> {
+    checkOptions('tickets.vote', options);
     const request = {
       op: 'vote',
       ticket: ticketIdOf(id),
@@ -294,6 +306,7 @@ export class SwarmTickets {
 
   /** Cancels a ticket that has not started, and resolves with it. Only its requester or an operator may do so. */
   async revoke(id: TicketId, options: CallOptions & { readonly reason?: string | undefined } = {}): Promise<Ticket> {
+    checkOptions('tickets.revoke', options);
     return (await order(this.channel, { op: 'revoke_ticket', ticket: ticketIdOf(id), reason: options.reason }, options))
       .ticket;
   }
@@ -303,6 +316,7 @@ export class SwarmTickets {
    * succeeds, so your store must ensure that the action runs only once.
    */
   async start(id: TicketId, start: TicketStart, options: CallOptions = {}): Promise<Ticket> {
+    checkOptions('tickets.start', options);
     const { kind, resource = '', store, cost } = start;
     const request = {
       op: 'start',
@@ -321,6 +335,7 @@ export class SwarmTickets {
    * `unsure` ticket.
    */
   async finish(id: TicketId, end: TicketEnd, options: CallOptions = {}): Promise<Ticket> {
+    checkOptions('tickets.finish', options);
     const { outcome, cost, result, reason } = end;
     const early = end.early === true ? true : undefined;
     if (early) await this.requireProtocol(5, 'settling a ticket early', options);
@@ -348,7 +363,9 @@ export class SwarmTickets {
     ticketOrId: Pick<Ticket, 'id' | 'revision'> | TicketId,
     options: CallOptions = {},
   ): Promise<TicketReceipt> {
-    const { id, revision } = typeof ticketOrId !== 'object' ? await this.get(ticketOrId, options) : ticketOrId;
+    checkOptions('tickets.receipt', options);
+    const { id, revision } =
+      typeof ticketOrId !== 'object' ? await this.get(ticketOrId, callOptionsOf(options)) : ticketOrId;
     return fetchReceipt(this.parts, { id, revision }, options);
   }
 
@@ -368,6 +385,7 @@ export class SwarmTickets {
    * ```
    */
   async setPolicy(terms: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
+    checkOptions('tickets.setPolicy', options);
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
     if ((terms.remember_ms ?? terms.shrink_early) !== undefined)
       await this.requireProtocol(5, 'a policy with remember_ms or shrink_early', options);
@@ -391,6 +409,7 @@ export class SwarmTickets {
     limit: number,
     options: CallOptions & { readonly windowMs?: number | undefined } = {},
   ): Promise<TicketBudget> {
+    checkOptions('tickets.setBudget', options);
     return (await order(this.channel, { op: 'set_budget', name, limit, window_ms: options.windowMs }, options)).budget;
   }
 
@@ -399,6 +418,7 @@ export class SwarmTickets {
    * the window from ending. Requires an operator key and protocol 5.
    */
   async restartBudget(name: string, options: CallOptions = {}): Promise<TicketBudget> {
+    checkOptions('tickets.restartBudget', options);
     await this.requireProtocol(5, 'restarting a budget', options);
     return (await order(this.channel, { op: 'restart_budget', name }, options)).budget;
   }
@@ -407,21 +427,25 @@ export class SwarmTickets {
    * Blocks requesting and starting the tickets that match `target`, until `resume` is called. Requires an operator key.
    */
   async halt(target: HaltTarget, options: CallOptions & { readonly reason?: string | undefined } = {}): Promise<Halt> {
+    checkOptions('tickets.halt', options);
     return (await order(this.channel, { op: 'halt', ...haltName(target), reason: options.reason }, options)).halt;
   }
 
   /** Ends a halt. Resolves with false if there was no such halt. Requires an operator key. */
   async resume(target: HaltTarget, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('tickets.resume', options);
     return (await order(this.channel, { op: 'resume', ...haltName(target) }, options)).resumed;
   }
 
   /** Reads a policy, by default its newest version. */
   async policy(name: string, options: CallOptions & { readonly version?: number | undefined } = {}): Promise<Policy> {
+    checkOptions('tickets.policy', options);
     return (await order(this.channel, { op: 'get_policy', name, version: options.version }, options)).policy;
   }
 
   /** Reads the newest version of every policy. */
   async policies(options: CallOptions = {}): Promise<readonly Policy[]> {
+    checkOptions('tickets.policies', options);
     for (const all: Policy[] = []; ;) {
       const { policies, more } = await order(this.channel, { op: 'list_policies', after: all.at(-1)?.name }, options);
       all.push(...policies);
@@ -431,11 +455,13 @@ export class SwarmTickets {
 
   /** Reads all budgets, with their spent and reserved amounts. */
   async budgets(options: CallOptions = {}): Promise<readonly TicketBudget[]> {
+    checkOptions('tickets.budgets', options);
     return (await order(this.channel, { op: 'list_budgets' }, options)).budgets;
   }
 
   /** Reads all active halts. */
   async halts(options: CallOptions = {}): Promise<readonly Halt[]> {
+    checkOptions('tickets.halts', options);
     return (await order(this.channel, { op: 'list_halts' }, options)).halts;
   }
 

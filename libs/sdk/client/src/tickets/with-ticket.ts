@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { errorMessage, portableHash } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
+import { checkOptions } from '../options/check-options';
 import { StateError } from '../state/state-error';
 import { ageMs, type Moment, now } from '../swarm/moment';
 import { grantErrorOf, type TicketReceipt } from './ticket-receipt';
@@ -366,9 +367,13 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
   config: WithTicketOptions<Arguments, Transaction, Result>,
   effect: Effect<Arguments, Result, Transaction>,
 ): TicketedCall<Arguments, Result> {
+  checkOptions('withTicket', config);
   const call = ticketedCall(tickets, config, effect);
   const { running, closed } = tickets.loopParts;
-  return (ticket, args, options) => running.run(closed, () => call(ticket, args, options));
+  return (ticket, args, options) => {
+    checkOptions('a function of withTicket', options);
+    return running.run(closed, () => call(ticket, args, options));
+  };
 }
 
 /** Like `withTicket`, but the caller must make the client's `close` wait for each call. */
