@@ -157,6 +157,12 @@ describe('the key-value command `concordat state`', () => {
     ]);
   });
 
+  it('watches one key with --exact', async () => {
+    for (const key of ['job/10', 'job/1']) await state('put', key, 'new');
+    const { out } = await state('watch', 'job/1', '--exact', '--after', '0', '--count', '1');
+    expect(out).toMatch(/^\d+\tput\tjob\/1\tnew\n$/);
+  });
+
   it('uses a single lease for repeated writes of a key with --ttl, and removes that lease when the key is deleted', async () => {
     const ofDay = async (): Promise<unknown[]> => {
       const { leases } = (await json('leases')) as { readonly leases: readonly { readonly ttl_ms: number }[] };

@@ -52,6 +52,19 @@ class Applications(UpgradedParties):
         self.own.answer = lambda _: {**page, **attested(question, page)}
         self.assertEqual(next(swarm.app("a").watch("k", after=0)), {**put, "key": "k", "value": [1]})
 
+    def test_an_exact_watch_omits_longer_keys(self) -> None:
+        swarm = self.connect()
+        swarm.state.get("a")
+        changes = [{"revision": 1, "kind": "put", "key": f"~app/a/{key}", "value": "1"} for key in ("k10", "k1")]
+        page = {"revision": 1, "changes": changes}
+        question = {"of": "keys", "prefix": "~app/a/k1", "after": 0, "through": 1, "reader": AGENT_ID}
+        self.own.answer = lambda _: {**page, **attested(question, page)}
+        self.assertEqual(next(swarm.state.watch("~app/a/k1", after=0)), changes[0])
+        self.assertEqual(next(swarm.state.watch("~app/a/k1", after=0, exact=True)), changes[1])
+        self.assertEqual(next(swarm.app("a").watch("k1", after=0, exact=True))["key"], "k1")
+        for watch in swarm.state.watch, swarm.app("a").watch:
+            self.assertRaisesRegex(StateError, "^INVALID_FIELD", watch, exact=True)
+
     def test_a_call_without_a_key_is_not_sent_again(self) -> None:
         members = [Member(self), Member(self)]
         failures = [SwarmError(422, "APP_ERROR", "sold out"), ConnectionError()]

@@ -76,14 +76,16 @@ class App:
         prefix: str = "",
         *,
         after: int | None = None,
+        exact: bool = False,
         stop: threading.Event | None = None,
         timeout: float = TIMEOUT_SECONDS,
     ) -> Iterator[AppChange]:
         """Yields every change of the application's keys that start with `prefix`. It works like `State.watch`."""
-        check_name("prefix", prefix, may_be_empty=True)
+        check_name("prefix", prefix, may_be_empty=not exact)
         require_apps(self._session(), timeout)
         root = f"~app/{self.name}/"
-        return _converted(root, State(self._session).watch(root + prefix, after=after, stop=stop, timeout=timeout))
+        changes = State(self._session).watch(root + prefix, after=after, exact=exact, stop=stop, timeout=timeout)
+        return _converted(root, changes)
 
     def _invoke(self, op: str, function: str, value: object, timeout: float, key: str | None = None) -> Any:
         fields = {"app": self.name, "function": checked_name("function", function), "input": input_text(value)}

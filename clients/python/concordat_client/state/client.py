@@ -11,7 +11,7 @@ from ..access import CLIENTS_PROTOCOL
 from ..answers import Json
 from ..steps import run_blocking
 from .answers import Change, Deleted, Found, Listed, LockState, Transacted
-from .errors import check_reached
+from .errors import check_reached, refusal
 from .leases import Lease, LeaseLike
 from .locks import Held, acquire
 from .requests import (
@@ -183,11 +183,14 @@ class State:
         prefix: str = "",
         *,
         after: int | None = None,
+        exact: bool = False,
         of: Literal["keys", "locks"] = "keys",
         stop: threading.Event | None = None,
         timeout: float = TIMEOUT_SECONDS,
     ) -> Iterator[Change]:
         """Yields every change of the keys (or locks) that start with `prefix`, exactly once and in order.
+
+        With `exact`, it yields only those of the key `prefix` itself.
 
         The watch starts after the revision `after`, by default the current one. It survives member failures, and
         ends when `stop` is set or the client is closed. Raises StateError COMPACTED if the changes are no longer
@@ -197,13 +200,17 @@ class State:
             for change in swarm.state.watch("config/"):
                 print(change["kind"], change["key"])
         """
-        check_name("prefix", prefix, may_be_empty=True)
+        if not isinstance(exact, bool):
+            raise refusal("INVALID_FIELD", "exact: must be True or False")
+        check_name("prefix", prefix, may_be_empty=not exact)
         check_choice("of", of, "keys", "locks")
         check_seconds("timeout", timeout)
         if after is None:
             after = self.list(prefix, limit=1, keys_only=True, timeout=timeout)["revision"]
         check_integer("after", after)
-        return self._session().until_closed(self._changes(of, prefix, after, stop or threading.Event(), timeout))
+        changes = self._changes(of, prefix, after, stop or threading.Event(), timeout)
+        # Members watch only prefixes. The client verifies their complete response, and then drops the longer keys.
+        return self._session().until_closed(each for each in changes if not exact or each["key"] == prefix)
 
     def lease(self, ttl: float, *, timeout: float = TIMEOUT_SECONDS) -> Lease:
         """Creates a lease of `ttl` seconds (0.5 to 86400), which the client renews. Leaving a `with` block revokes it.

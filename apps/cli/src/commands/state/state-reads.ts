@@ -22,6 +22,7 @@ interface ListOptions extends ReadOptions<'latest' | 'any'> {
 
 interface WatchOptions extends StateOptions {
   readonly after?: number;
+  readonly exact?: boolean;
   readonly locks?: boolean;
   readonly count?: number;
 }
@@ -62,6 +63,7 @@ export function registerStateReads(state: Command, session: Session): void {
     .description('Print every change under a prefix, in order, as it happens.')
     .argument('[prefix]', 'key prefix; empty for all keys', '')
     .option('--after <revision>', 'start after this revision (default: the current revision)', count)
+    .option('--exact', 'watch only the key that equals [prefix]')
     .option('--locks', 'watch locks instead of keys')
     .option('--count <n>', 'exit after this many changes', integer(1, Number.MAX_SAFE_INTEGER))
     .action(session.action((prefix: string, options: WatchOptions) => watch(prefix, options, session)));
@@ -116,8 +118,8 @@ const changeText = (change: Change, session: Session): string =>
   lineOf([String(change.revision), change.kind, change.key, ...('value' in change ? [change.value] : [])], session);
 
 async function watch(prefix: string, options: WatchOptions, session: Session): Promise<ExitCode> {
-  check({ op: 'list', prefix });
-  const { after, locks = false, timeoutMs } = options;
+  const { after, exact = false, locks = false, timeoutMs } = options;
+  check(exact ? { op: 'get', key: prefix } : { op: 'list', prefix });
   const signal = session.surroundings.outClosed;
   let left = options.count ?? Infinity;
   await withSwarm(options, session, async ({ state }) => {
@@ -132,7 +134,7 @@ async function watch(prefix: string, options: WatchOptions, session: Session): P
     });
     const from = after ?? revision;
     session.output.event({ event: 'watching', after: from }, `watching after revision ${from}`);
-    for await (const change of state.watch(prefix, { of: locks ? 'locks' : 'keys', after: from, signal })) {
+    for await (const change of state.watch(prefix, { of: locks ? 'locks' : 'keys', exact, after: from, signal })) {
       session.output.result(change, () => changeText(change, session));
       if (--left === 0) return;
     }

@@ -90,7 +90,7 @@ export class Markers {
   async amended<Note>({ entry }: Marker<Note>, { timeoutMs, signal }: CallLimits): Promise<Note | undefined> {
     const over = new AbortController();
     const timer = setTimeout(() => over.abort(), timeoutMs);
-    const watch = { after: entry.revision, signal: AbortSignal.any([signal, over.signal]) };
+    const watch = { after: entry.revision, exact: true, signal: AbortSignal.any([signal, over.signal]) };
     try {
       for await (const change of this.state.watch(entry.key, watch))
         if (change.kind === 'put') return (JSON.parse(change.value) as { readonly note: Note }).note;

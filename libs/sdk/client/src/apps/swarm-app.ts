@@ -43,9 +43,9 @@ export function createApp<Module extends AppModule>(
     ),
     watch(prefix = '', options = {}) {
       checkOptions('app.watch', options);
-      checkedRequest({ op: 'list', prefix });
-      const { after, timeoutMs, signal } = options;
-      return converted(state.watch(appPrefix(app) + prefix, { after, timeoutMs, signal }), options);
+      const { after, exact, timeoutMs, signal } = options;
+      checkedRequest(exact === true ? { op: 'get', key: prefix } : { op: 'list', prefix });
+      return converted(state.watch(appPrefix(app) + prefix, { after, exact, timeoutMs, signal }), options);
     },
   };
 }

@@ -145,7 +145,7 @@ export class SwarmChanges {
   }
 
   /** Yields the changes as they are applied. */
-  async *watch(options: Omit<WatchOptions, 'of'> = {}): AsyncGenerator<WatchedChange, void> {
+  async *watch(options: Omit<WatchOptions, 'of' | 'exact'> = {}): AsyncGenerator<WatchedChange, void> {
     checkOptions('changes.watch', options);
     await this.checkProtocol(options);
     const { channel, closed } = this.parts;

@@ -189,8 +189,9 @@ export class SwarmState {
   }
 
   /**
-   * Yields every change of the keys (or locks) that start with `prefix`, exactly once and in order. The watch survives
-   * member failures, and ends when `signal` aborts or the client closes.
+   * Yields every change of the keys (or locks) that start with `prefix`, exactly once and in order. With `exact`, it
+   * yields only those of the key `prefix` itself. The watch survives member failures, and ends when `signal` aborts or
+   * the client closes.
    *
    * @throws A {@link StateError}: `COMPACTED` if the changes are no longer stored, or `FUTURE_REVISION` if the swarm
    * has not reached `after`. An invalid option throws synchronously.
@@ -202,11 +203,12 @@ export class SwarmState {
    */
   watch(prefix: string, options: WatchOptions = {}): AsyncGenerator<Change, void, void> {
     checkOptions('state.watch', options);
-    const { of = 'keys', signal } = options;
-    checkedRequest({ op: 'list', prefix });
+    const { of = 'keys', exact = false, signal } = options;
+    if (typeof exact !== 'boolean') throw invalid('exact', 'must be true or false');
+    checkedRequest(exact ? { op: 'get', key: prefix } : { op: 'list', prefix });
     checkRevision('after', options.after);
     if (!['keys', 'locks'].includes(of)) throw invalid('of', 'must be keys or locks');
-    return changesAfter(this.channel, { of, prefix, after: options.after ?? this.now(options) }, [
+    return changesAfter(this.channel, { of, prefix, exact, after: options.after ?? this.now(options) }, [
       signal,
       this.closing.signal,
     ]);

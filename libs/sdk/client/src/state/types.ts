@@ -88,6 +88,8 @@ export interface TransactionAnswer {
 export interface WatchOptions extends CallOptions {
   /** The revision after which the watch starts. Default: the current revision. */
   readonly after?: number | undefined;
+  /** If true, the watch yields only the key or lock with exactly this name. Default: false, so that it is a prefix. */
+  readonly exact?: boolean | undefined;
   /** Whether to watch keys or locks. Default: `keys`. */
   readonly of?: 'keys' | 'locks' | undefined;
 }

@@ -26,6 +26,25 @@ describe("a client's watch of key changes", () => {
     return keys.join(' ');
   }
 
+  it('yields only the named key with `exact`, also when it resumes, and for a deleted prefix', async () => {
+    put('job/10', 'job/1', 'job/1/a', 'job/1');
+    link.run({ op: 'delete_prefix', prefix: 'job/' });
+    put('job/11', 'job/1');
+    const changes = state.watch('job/1', { exact: true, after: 2 });
+    for (const [kind, revision] of [
+      ['put', 4],
+      ['delete', 5],
+      ['put', 7],
+    ])
+      expect((await settled(changes.next())).value).toMatchObject({ key: 'job/1', kind, revision });
+    expect(await settled(first(2, state.watch('job/1', { after: 0 })))).toBe('job/10 job/1');
+  });
+
+  it('rejects an exact watch without a key, and an `exact` that is not a boolean', () => {
+    expect(() => state.watch('', { exact: true })).toThrow('key: must');
+    expect(() => state.watch('k', { exact: 'false' as never })).toThrow('exact: must be true or false');
+  });
+
   it('rejects changes that members have filtered for another reader', async () => {
     put('a');
     const found = { revision: 1, changes: [] };

@@ -119,13 +119,20 @@ export async function pageAfter(channel: Channel, question: WatchQuestion, limit
   }
 }
 
+/** The subject of a watch, and the revision after which it starts. */
+interface Watched extends Pick<WatchQuestion, 'of' | 'prefix'> {
+  /** Members watch only prefixes. The client verifies their complete response, and then drops the longer keys. */
+  readonly exact?: boolean;
+  readonly after: number | Promise<number>;
+}
+
 /**
  * Yields every change after a revision, exactly once and in order, until a signal aborts. Rejects with COMPACTED if
  * some are no longer stored.
  */
 export async function* changesAfter(
   channel: Channel,
-  { of, prefix, after }: Pick<WatchQuestion, 'of' | 'prefix'> & { readonly after: number | Promise<number> },
+  { of, prefix, exact = false, after }: Watched,
   signals: readonly (AbortSignal | undefined)[],
 ): AsyncGenerator<Change, void, void> {
   const ended = new AbortController();
@@ -136,7 +143,7 @@ export async function* changesAfter(
     while (!isOver())
       for (const change of await cursor.next()) {
         if (isOver()) return;
-        yield change;
+        if (!exact || change.key === prefix) yield change;
       }
   } catch (thrown) {
     if (!isOver()) throw asStateError(thrown);
