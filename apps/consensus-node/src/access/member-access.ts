@@ -57,7 +57,7 @@ export class MemberAccess implements Access {
   constructor(
     private readonly member: MemberPort,
     private readonly tokens: Access,
-    private readonly changes: ClientChanges,
+    private readonly changes: Pick<ClientChanges, 'pending' | 'problems'>,
   ) {
     this.catchUp = new CatchUp(member);
     this.keys = new KnownKeys(member, changes);
@@ -114,7 +114,8 @@ export class MemberAccess implements Access {
     return this.byId(id);
   }
 
-  private byId(id: string): Caller {
+  /** Returns the caller whose key is already proven. Throws an ApiError if the key has no access. */
+  byId(id: string): Caller {
     return tracked(() => {
       const now = this.keys.get(id);
       if (now === REPLACED) return replaced();

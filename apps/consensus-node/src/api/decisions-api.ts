@@ -13,13 +13,13 @@ const READERS_MAX = 64;
 
 /** Serves decisions to clients that follow the log by long polling (Spec §13.2). */
 export class DecisionsApi {
-  private readonly past: PastDecisions;
   private readonly reads = new Map<string, Promise<readonly Batch[]>>();
   private waiting = 0;
 
-  constructor(private readonly member: MemberPort) {
-    this.past = pastDecisions(member, READERS_MAX);
-  }
+  constructor(
+    private readonly member: MemberPort,
+    private readonly past: PastDecisions = pastDecisions(member, READERS_MAX),
+  ) {}
 
   /**
    * Responds as soon as there is a batch after the cursor `after`, or with no batches after `wait_ms`. Rejects with an

@@ -1,27 +1,19 @@
-import { epochChainToJson } from '@concordat/client/internal';
-import { type Digest, type Epoch } from '@concordat/protocol';
 import { evidenceHandlers, type HandlersOf } from '@concordat/service';
 import { DemoRunner } from '../demo/demo-runner';
 import { type MemberPort } from '../member/member-port';
 import { BallotsApi } from './ballots-api';
 import { membersAnswer, reputationAnswer } from './change-answers';
-import { DecisionsApi } from './decisions-api';
+import { clientHandlers } from './client-handlers';
 import { type LocalOperator } from './local-operator';
 import { LogHeadsApi } from './log-heads-api';
 import { MembershipApi } from './membership-api';
-import { NodeApi } from './node-api';
 import { RelayApi } from './relay-api';
 import { scheduled } from './scheduled';
-import { readerOf } from './scoped-reads';
 import { SnapshotApi } from './snapshot-api';
-import { stateHandlers } from './state-handlers';
-import { clusterStatusAnswer, healthAnswer } from './status-answers';
 import { SwarmKeyApi } from './swarm-key-api';
 
 /** Returns the handlers of a member's operations. `operator` signs membership changes for callers on this machine. */
 export function memberHandlers(member: MemberPort, operator?: LocalOperator): HandlersOf<'member'> {
-  const proposals = new NodeApi(member);
-  const decisions = new DecisionsApi(member);
   const relay = new RelayApi(member);
   const membership = new MembershipApi(member, operator);
   const swarmKey = new SwarmKeyApi(member);
@@ -31,30 +23,11 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
   const demo = new DemoRunner();
   const { load } = member;
   return scheduled<HandlersOf<'member'>>(member, {
-    propose: (request, { header }) => proposals.propose(request, header('traceparent')),
-    propose_many: (request, { header }) => proposals.proposeMany(request, header('traceparent')),
-    submit_envelope: ({ envelope, wait, certificate }) => proposals.submit(envelope, wait, certificate),
-    get_proposal: ({ proposal_id: id }) => load.fromDisk(() => proposals.consensus(id)),
-    explain_proposal: ({ proposal_id: id }) => load.fromDisk(() => proposals.why(id)),
-    get_history: (request) => proposals.history(request),
-    follow_decisions: (request) => decisions.read(request),
+    ...clientHandlers(member),
 
-    ...stateHandlers(member, proposals),
-
-    get_health: (_, { http }) => {
-      const answer = healthAnswer(member);
-      if (answer.status === 'partitioned' || answer.status === 'halted') http?.reply.status(503);
-      return answer;
-    },
-    get_cluster_status: (_, call) => clusterStatusAnswer(member, readerOf(call)),
     get_certified_state: () => membership.certified(),
     get_snapshot: () => snapshots.offer(),
     list_snapshot_records: (request) => load.fromDisk(() => snapshots.records(request)),
-    list_epochs: ({ after, limit }) => epochChainToJson(member.epochs, member.swarmId, after as Epoch, limit),
-    confirm_epoch: ({ nonce, epoch }) =>
-      epoch === undefined
-        ? member.confirmations.collect(nonce as Digest)
-        : member.confirmations.own(nonce as Digest, epoch),
     relay_vote: (_, { document }) => relay.vote(document),
 
     add_member: (request, call) => membership.join(request, call),

@@ -43,7 +43,7 @@ async function originIn(
  * it again with a new deadline without risking a double execution.
  */
 export class LogTimeOrigin {
-  private constructor(private decided: string | undefined) {}
+  constructor(private decided?: string) {}
 
   /** Creates the tracker from a one-time search of the decision store. */
   static async find(decisions: Parameters<typeof originIn>[0]): Promise<LogTimeOrigin> {

@@ -1,4 +1,4 @@
-import { ALL_OPERATIONS } from '@concordat/api';
+import { internalOperations } from '@concordat/api';
 import { CallQueue, type Job, type WaitingJob } from './call-queue';
 import { ATTEST_GETS, RoundPauses } from './round-pauses';
 
@@ -17,10 +17,7 @@ const CREDIT_MS = 20;
  */
 const OUTLIER_FACTOR = 4;
 /** Most steps of an internal operation are tiny, so its average would hide the large rounds of one caller. */
-const INTERNAL: ReadonlySet<string> = new Set([
-  ATTEST_GETS,
-  ...ALL_OPERATIONS.flatMap(({ name, internal }) => (internal ? name : [])),
-]);
+const INTERNAL: ReadonlySet<string> = new Set([ATTEST_GETS, ...internalOperations()]);
 const INTERNAL_CHARGE_MS_MAX = 100;
 const SMOOTHING = 1 / 16;
 

@@ -2,15 +2,14 @@ import { readJson } from '@concordat/client/internal';
 import { type ReplicaHost } from '@concordat/replica-host';
 import { OBSERVER, wireLimits } from '@concordat/protocol';
 import { Gateway, type GatewayPorts, packLimits, type ProposalLookup, type Proposals } from '@concordat/gateway';
-import { systemClock } from '../clocks/system-clock';
 import { type NodeSettings } from '../config/swarm-settings';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type MemberRuntime } from './epoch-runtime';
 
 /** The parts of the member to which a gateway is connected. */
-export interface GatewayParts extends Pick<GatewayPorts, 'now' | 'drawNonces' | 'admits' | 'checkDisk'> {
+export interface GatewayParts extends Pick<GatewayPorts, 'now' | 'endOfTurn' | 'drawNonces' | 'admits' | 'checkDisk'> {
   readonly identity: SwarmIdentity;
-  readonly settings: NodeSettings;
+  readonly settings: Pick<NodeSettings, 'replica'>;
   readonly host: Pick<ReplicaHost<Uint8Array, MemberRuntime>, 'runtime' | 'submit'>;
   readonly proposals: Proposals;
   readonly lookup: ProposalLookup;
@@ -36,7 +35,7 @@ export function buildGateway(options: GatewayParts): Gateway {
   };
   return new Gateway(identity.nodeId, proposals, limits, {
     now: options.now,
-    endOfTurn: (callback) => systemClock.nextTurn(callback),
+    endOfTurn: options.endOfTurn,
     drawNonces,
     sign(body) {
       const { signer, messageVerifier, self } = host.runtime;

@@ -270,6 +270,7 @@ export class ConsensusMember implements MemberPort {
       proposals,
       lookup,
       now,
+      endOfTurn: (callback) => systemClock.nextTurn(callback),
       admits: (requests, signer) => this.control.admits(requests, signer),
       checkDisk: checkDiskOf(this),
       drawNonces: failStop((count: number) => folder.gatewayCounter.next(count), options.onHalted),

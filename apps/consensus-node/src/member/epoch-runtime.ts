@@ -37,7 +37,7 @@ export interface MemberRuntime extends EpochRuntime {
 /** The parts that the runtimes of all epochs share. */
 export interface RuntimeParts {
   readonly identity: SwarmIdentity;
-  readonly settings: NodeSettings;
+  readonly settings: Pick<NodeSettings, 'replica'>;
   readonly replayFilter: ReplayFilter;
   /** Returns the measured round trip to a quorum. */
   readonly roundTripMs: () => number;

@@ -28,6 +28,8 @@ export interface KeepAlivePorts extends Pick<ReadSignerPorts, 'swarmId' | 'commi
   /** Restarts the timers of the leases, and returns true if this member may acknowledge the keep-alive. */
   readonly accept: (keepAlive: VerifiedKeepAlive) => boolean;
   readonly ask: AskToAcknowledge;
+  /** Default: `setImmediate`. */
+  readonly nextTurn?: (callback: () => void) => void;
   readonly counts: Pick<NodeMetrics['state']['keepAlives'], 'inc'>;
 }
 
@@ -75,7 +77,7 @@ export class KeepAlives {
     const { length } = verified.keepAlive.leases;
     if (this.callers.length === ROUND_BOUNDS.keepAlives || this.leases + length > ROUND_BOUNDS.leases)
       this.startRound();
-    if (this.callers.length === 0) setImmediate(() => this.startRound());
+    if (this.callers.length === 0) (this.ports.nextTurn ?? setImmediate)(() => this.startRound());
     this.leases += length;
     const response = await new Promise<Acknowledged | undefined>((resolve, reject) =>
       this.callers.push({ ...verified, resolve, reject }),

@@ -8,6 +8,7 @@ import {
   type StableState,
 } from '@concordat/consensus';
 import { sharedStateModule } from '@concordat/modules';
+import { type ClockPort } from '@concordat/replica-host';
 import {
   encodeStateRequest,
   LeaseClock,
@@ -20,6 +21,7 @@ import {
   type VerifiedKeepAlive,
   type VoterInput,
 } from '@concordat/shared-state';
+import { systemClock } from '../clocks/system-clock';
 import { Waiters } from '../clocks/waiters';
 import { type OrderRequest } from '../requests/order-request';
 import { type AttesterPorts, Attesters } from './attesters';
@@ -35,7 +37,9 @@ export interface StatePorts extends AttesterPorts {
   readonly monotonicMs: () => number;
   /** The wall clock, in milliseconds since 1970. */
   readonly clock: () => number;
-  readonly savedTimes: SavedTimes;
+  /** Default: the timers of the process. */
+  readonly timers?: Pick<ClockPort, 'setTimer'>;
+  readonly savedTimes: Pick<SavedTimes, 'restored' | 'saveIfDue' | 'close'>;
   readonly runObserver: RunObserver;
   readonly onLeaseExpired: () => void;
 }
@@ -58,7 +62,7 @@ export class MemberState {
   private readonly ticketClock: LeaseClock;
   private readonly waiters = new Waiters<() => boolean>();
   private waiting = 0;
-  private timer: NodeJS.Timeout | undefined;
+  private cancelTimer: (() => void) | undefined;
   private ticking: Promise<unknown> | undefined;
   /** The number of executed batches that contained shared-state requests. */
   private batches = 0;
@@ -160,7 +164,7 @@ export class MemberState {
   /** Stops the timer, and resolves all waiters with false. */
   stop(): void {
     this.hasStopped = true;
-    clearTimeout(this.timer);
+    this.cancelTimer?.();
     this.waiters.close();
   }
 
@@ -189,12 +193,13 @@ export class MemberState {
   }
 
   private wake(): void {
-    if (!this.hasStopped) this.timer ??= setTimeout(() => this.onTimer(), LOOK_MS);
+    const { timers = systemClock } = this.ports;
+    if (!this.hasStopped) this.cancelTimer ??= timers.setTimer(() => this.onTimer(), LOOK_MS);
   }
 
   private onTimer(): void {
     const { committee, order, monotonicMs, clock } = this.ports;
-    this.timer = undefined;
+    this.cancelTimer = undefined;
     for (const request of this.voter.look(this.voterInput()))
       void order('state', encodeStateRequest(request), 'critical');
     const tickets = this.ticketClock.look(this.view.tickets.registry.timed, committee().epoch, monotonicMs(), clock());

@@ -26,6 +26,8 @@ export type AskReader = (node: NodeId, epoch: number, questions: readonly ReadQu
 export interface UnorderedReadPorts extends ReadSignerPorts {
   readonly self: () => MemberIndex;
   readonly ask: AskReader;
+  /** Default: `setImmediate`. */
+  readonly nextTurn?: (callback: () => void) => void;
   readonly counts: Pick<NodeMetrics['state']['unorderedReads'], 'inc'>;
 }
 
@@ -118,7 +120,7 @@ export class UnorderedReads {
     }
     const round: OpenRound = { callers: [], reads: 0, cost: 0 };
     this.open.set(functions, round);
-    setImmediate(() => this.startRound(functions));
+    (this.ports.nextTurn ?? setImmediate)(() => this.startRound(functions));
     return round;
   }
 

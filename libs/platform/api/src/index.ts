@@ -15,7 +15,7 @@ export {
 export { observer } from './operations/members';
 export { docsPage } from './reference/docs-page';
 export { type OpenApiDocument, openApiDocument } from './reference/openapi';
-export { bytes, fields, integer, jsonObject, TIMEOUT_MS } from './request-fields';
+export { bytes, fields, integer, jsonObject } from './request-fields';
 export {
   ANSWER_HEADER,
   ANSWER_MS,
@@ -23,10 +23,12 @@ export {
   EXPIRY_HEADER,
   CERTIFICATE_HEADER,
   httpCall,
+  internalOperations,
   selectOperation,
   responseTimeoutMs,
   routeOf,
   SIGNATURE_HEADER,
+  TIMEOUT_MS,
 } from './routes';
 export {
   ALL_OPERATIONS,

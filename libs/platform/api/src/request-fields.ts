@@ -8,6 +8,7 @@ import {
   parseProposalId,
 } from '@concordat/protocol';
 import { z } from 'zod';
+import { TIMEOUT_MS } from './routes';
 
 // Each error message completes a sentence that begins with the field's name.
 
@@ -33,8 +34,6 @@ export const id = anyText.refine(isId, 'must match [A-Za-z0-9_-]{1,63}');
 export const hexDigest = anyText.regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits');
 export const jsonObject: z.ZodType<object, object> = z.record(z.string(), z.unknown(), 'must be a JSON object');
 
-/** The range and default of `timeout_ms`. */
-export const TIMEOUT_MS = { min: 1_000, max: 60_000, default: 30_000 } as const;
 export const timeout = integer(TIMEOUT_MS.min, TIMEOUT_MS.max).default(TIMEOUT_MS.default);
 
 export const isProposalId = (text: string): boolean => parseProposalId(text) !== undefined;

@@ -16,7 +16,7 @@ export const CALLER_HEADER = 'Concordat-Caller';
 export const EXPIRY_HEADER = 'Concordat-Access-Expires';
 
 /** The routing information of an operation. `by` is the service that serves the operation over NATS. */
-export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempotent' | 'waits'> & {
+export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempotent' | 'waits' | 'internal'> & {
   readonly by: string;
 };
 
@@ -29,11 +29,14 @@ const PATH_FIELD = /\{(\w+)\}/g;
 const fieldsByRoute = new Map<string | undefined, readonly string[]>();
 /** The timeout for a response that does not wait for a decision. */
 export const ANSWER_MS = 5_000;
-/** The default of `timeout_ms`. */
-const WAIT_MS = 30_000;
+/** The range and default of `timeout_ms`. */
+export const TIMEOUT_MS = { min: 1_000, max: 60_000, default: 30_000 } as const;
 
 const fieldOf = (request: unknown, field: string): unknown =>
   (request as Readonly<Record<string, unknown>> | null)?.[field];
+
+/** Returns the names of the operations that members call on each other. */
+export const internalOperations = (): string[] => [...ROUTES].flatMap(([name, { internal }]) => (internal ? name : []));
 
 /** Returns the names of an operation's path parameters. */
 export function pathFields({ http }: Pick<Operation, 'http'>): readonly string[] {
@@ -66,7 +69,9 @@ export function routeOf(name: string, request: object = {}): Route {
 export function responseTimeoutMs({ waits }: Route, request: object): number {
   const asked = fieldOf(request, 'timeout_ms') ?? fieldOf(request, 'wait_ms');
   if (waits !== true) return ANSWER_MS;
-  return ANSWER_MS + (Number.isInteger(asked) ? Math.min(Math.max(0, asked as number), 2 * WAIT_MS) : WAIT_MS);
+  return (
+    ANSWER_MS + (Number.isInteger(asked) ? Math.min(Math.max(0, asked as number), TIMEOUT_MS.max) : TIMEOUT_MS.default)
+  );
 }
 
 /** The path and body of an HTTP request. */

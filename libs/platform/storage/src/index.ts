@@ -11,7 +11,7 @@ export { type FolderUsage, measureFolder, trimDiagnosticLogs } from './folder-us
 export { loadLevelBinding } from './level';
 export { LeaseTimesFile } from './counters/lease-times';
 export type { MessageNumbers } from './counters/message-numbers';
-export type { DecisionStatistics } from './statistics';
+export { countBlock, type DecisionStatistics, StatisticsCounter } from './statistics';
 export { VoteLog } from './vote-log/vote-log';
 export { PageStore } from './pages/page-store';
 export { prunePages } from './pages/prune-pages';

@@ -18,8 +18,18 @@ const ALSO_SPECIFIED: readonly string[] = ['get_health', 'get_cluster_status', '
 
 const called = ALL_OPERATIONS.filter(({ answer }) => typeof answer !== 'string');
 
-function routeLine({ name, servedBy: [by], http, query, verb, raw, idempotent, waits }: NamedOperation): string {
-  const route = { by, http, query, verb, raw, idempotent, waits } satisfies Record<keyof Route, unknown>;
+function routeLine({
+  name,
+  servedBy: [by],
+  http,
+  query,
+  verb,
+  raw,
+  idempotent,
+  waits,
+  internal,
+}: NamedOperation): string {
+  const route = { by, http, query, verb, raw, idempotent, waits, internal } satisfies Record<keyof Route, unknown>;
   return `  "${name}": ${JSON.stringify(route)}`;
 }
 
