@@ -96,4 +96,7 @@ export {
 } from './actions/ticket-states';
 export { MOVE_STATE, writableStore } from './approvals/default-files';
 export { unlessAborted } from './swarm/waiting';
+export type { AskingOptions, ClientEndpoint, LinkRuntime, SwarmLink } from './swarm/links/link';
+export { disposal } from './swarm/disposal';
+export { KEY_TAKEN } from './tickets/ticket-store';
 export { noOrchestrator } from './protection/security-status';

@@ -4,6 +4,7 @@ import type { CallOptions } from '../state/types';
 import type { KeyLookup } from '../tickets/key-lookup';
 import type { TicketFeeds } from '../tickets/ticket-feeds';
 import type { TicketRequest } from '../tickets/types';
+import type { TicketStore } from '../tickets/ticket-store';
 
 /** The parts of a client that only the approval loop and executors use. */
 export interface LoopParts {
@@ -12,6 +13,8 @@ export interface LoopParts {
   readonly closed: AbortSignal;
   readonly running: RunningWork;
   readonly keysOf: KeyLookup;
+  /** The default store, if the swarm provides one. */
+  readonly store?: TicketStore | undefined;
   /** The oldest protocol under which a ticket of this swarm may have been requested. */
   readonly firstProtocol: number;
   /** Returns the protocol of the newest verified epoch. Every response updates it. */

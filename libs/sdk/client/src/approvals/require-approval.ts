@@ -114,7 +114,7 @@ function protect<Arguments extends unknown[], Result>(
       checkSameCallee(tickets.swarmId, call.request, options, { source, receiver });
       if (options.key === undefined && options.repeat === undefined) notifyOnce(tickets.swarmId, noKeyWarning(kind));
       if (caller !== undefined && isMinified()) notifyOnce(tickets.swarmId, minifiedWarning(kind));
-      const openStore = (): Promise<TicketStore> => storeOf(options.store, swarm);
+      const openStore = (): Promise<TicketStore> => storeOf(options.store ?? tickets.loopParts.store, swarm);
       return underAny([options.signal, swarm.gone], (signal) =>
         work({ tickets, call, copy, openStore, waiting: { ...loopOptions(swarm, options), signal } }),
       );

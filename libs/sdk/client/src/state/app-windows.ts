@@ -39,7 +39,10 @@ class AppWindow {
   private attemptMs = 0;
   private isScheduled = false;
 
-  constructor(private readonly onIdle: () => void) {}
+  constructor(
+    private readonly onIdle: () => void,
+    private readonly atTurnEnd: typeof afterTurn,
+  ) {}
 
   enter(entry: Entry): Promise<CallLimits> | undefined {
     const { limits } = entry;
@@ -84,7 +87,7 @@ class AppWindow {
 
   /** By the end of the turn, the refused calls of an envelope are back in the queue, and go first. */
   private schedule(): void {
-    if (!this.isScheduled) afterTurn(() => this.serve());
+    if (!this.isScheduled) this.atTurnEnd(() => this.serve());
     this.isScheduled = true;
   }
 
@@ -110,6 +113,8 @@ export class AppWindows {
   private readonly windows = new Map<string, AppWindow>();
   private count = 0;
 
+  constructor(private readonly schedule = afterTurn) {}
+
   /** Returns undefined for a request that runs no function of an application. */
   placeOf(request: StateOperation, limits: CallLimits): Place | undefined {
     if (request.op !== 'call_app' && request.op !== 'query_app') return undefined;
@@ -120,6 +125,6 @@ export class AppWindows {
   }
 
   private windowOf(app: string): AppWindow {
-    return getOrInsert(this.windows, app, () => new AppWindow(() => this.windows.delete(app)));
+    return getOrInsert(this.windows, app, () => new AppWindow(() => this.windows.delete(app), this.schedule));
   }
 }

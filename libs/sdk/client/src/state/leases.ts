@@ -55,7 +55,9 @@ export class Leases {
   constructor(
     private readonly channel: Channel,
     private readonly closing: AbortSignal,
-  ) {}
+  ) {
+    channel.members.link.runtime?.onRenewalDue(() => this.renewEach([...this.kept.values()], false));
+  }
 
   /**
    * Creates a lease. If the response takes longer than the ttl, the lease may already have expired, so this method
@@ -189,11 +191,16 @@ export class Leases {
     const held = [...this.kept.values()].filter((lease) => this.isHeld(lease));
     for (const isUnordered of [false, true]) {
       const leases = held.filter((lease) => lease.isUnordered === isUnordered);
-      if (leases.some((lease) => this.untilRenewalMs(lease) <= 0))
-        for (let at = 0; at < leases.length; at += BOUNDS.leasesAtOnce)
-          void this.renew(leases.slice(at, at + BOUNDS.leasesAtOnce), isUnordered);
+      if (leases.some((lease) => this.untilRenewalMs(lease) <= 0)) void this.renewEach(leases, isUnordered);
     }
     for (const lease of this.kept.values()) this.wakeFor(lease);
+  }
+
+  private renewEach(leases: readonly TrackedLease[], isUnordered: boolean): Promise<unknown> {
+    const renewals: Promise<void>[] = [];
+    for (let at = 0; at < leases.length; at += BOUNDS.leasesAtOnce)
+      renewals.push(this.renew(leases.slice(at, at + BOUNDS.leasesAtOnce), isUnordered));
+    return Promise.all(renewals);
   }
 
   private async renew(leases: readonly TrackedLease[], isUnordered: boolean): Promise<void> {

@@ -97,7 +97,9 @@ export class Members {
           switchMember?.();
           if (leftMs(failover) <= pauseMs) throw withEarlierCause(thrown, earlier);
           earlier = thrown;
-          await pause(backOffMs(thrown, pauseMs, leftMs(failover)), signal);
+          const waitMs = backOffMs(thrown, pauseMs, leftMs(failover));
+          // Under a test's fake timers, even a pause of 0 ms would never end.
+          if (waitMs > 0 || this.link.runtime === undefined) await pause(waitMs, signal);
         }
         pausedMs += pauseMs;
         tryMs *= FIRST_TRY.growth;

@@ -72,7 +72,10 @@ export class ReadQueue {
     spanMax: Infinity,
   });
 
-  constructor(private readonly paths: ReadPaths) {}
+  constructor(
+    private readonly paths: ReadPaths,
+    private readonly schedule = afterTurn,
+  ) {}
 
   read(read: UnorderedRead, limits: CallLimits): Promise<AtRevision> {
     if (this.writes?.mayAffect(read) === true) return this.paths.ordered(read, limits);
@@ -82,7 +85,7 @@ export class ReadQueue {
 
   /** Call this before the write is added to an envelope. */
   onWrite(write: StateOperation): void {
-    if (this.writes === undefined) afterTurn(() => (this.writes = undefined));
+    if (this.writes === undefined) this.schedule(() => (this.writes = undefined));
     (this.writes ??= new Writes()).add(write);
     if (this.queued.length === 0) return;
     const added = new Writes();
@@ -101,7 +104,7 @@ export class ReadQueue {
     const length = queued.read.op === 'equal_tickets' ? JSON.stringify(queued.read).length : 0;
     if (this.queued.length === READ_BOUNDS.reads || this.searchesLength + length > SEARCHES_LENGTH_MAX)
       void this.send();
-    if (this.queued.length === 0) afterTurn(() => void this.send());
+    if (this.queued.length === 0) this.schedule(() => void this.send());
     this.searchesLength = length + (this.queued.length === 0 ? 0 : this.searchesLength);
     this.queued.push(queued);
   }

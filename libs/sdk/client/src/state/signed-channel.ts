@@ -146,7 +146,7 @@ export class SignedChannel implements Channel {
   renewedDeadline = 0;
   private readonly swarmId: Digest;
   private readonly readQueue: ReadQueue;
-  private readonly appWindows = new AppWindows();
+  private readonly appWindows: AppWindows;
   private readonly keepAlives: KeepAliveSender;
   /** Absent for a key that was generated for this client alone. */
   private readonly keyCheck: KeyCheck | undefined;
@@ -174,10 +174,14 @@ export class SignedChannel implements Channel {
     const readerId = this.readerId.bind(this);
     const reader = new QuorumReader({ link, trust, proofs, members, swarmId: this.swarmId, confirmer, readerId });
     this.keepAlives = new KeepAliveSender({ members, confirmer, trust, proofs, swarmId: this.swarmId });
-    this.readQueue = new ReadQueue({
-      unordered: (unordered, limits) => reader.read(unordered, limits),
-      ordered: (read, limits) => this.order(read, limits),
-    });
+    this.readQueue = new ReadQueue(
+      {
+        unordered: (unordered, limits) => reader.read(unordered, limits),
+        ordered: (read, limits) => this.order(read, limits),
+      },
+      link.runtime?.afterTurn,
+    );
+    this.appWindows = new AppWindows(link.runtime?.afterTurn);
     const execute = this.route.bind(this);
     if (trust.isKeyShared === true) this.keyCheck = new KeyCheck({ keyId, id: this.id, confirmer, proofs, execute });
   }
@@ -330,7 +334,7 @@ export class SignedChannel implements Channel {
     // Members limit how far ahead a request's deadline may be. Use at most half of that limit, in case this machine's
     // clock is ahead.
     const reachMs = Math.max(1, (requestLifetimeMaxMs - logTimeBoundMs) / 2);
-    return Math.floor(Date.now() + Math.min(reachMs, durationMs)) as Millis;
+    return Math.floor((this.parts.link.runtime ?? Date).now() + Math.min(reachMs, durationMs)) as Millis;
   }
 
   private requestOf(operation: StateOperation, value: Uint8Array, timeoutMs: number): Request {
@@ -360,7 +364,7 @@ export class SignedChannel implements Channel {
         : { submitter: new Submitter(link, { ...trust, signer }, proofs), nonces: noncesFrom(Date.now()) };
     const submit = (envelope: Envelope, terms: SubmitOptions): Promise<EnvelopeOutcome> =>
       this.submit(submitter, envelope, terms);
-    const envelopes = new Envelopes(signer, trust.genesis.table, nonces, submit, afterTurn);
+    const envelopes = new Envelopes(signer, trust.genesis.table, nonces, submit, link.runtime?.afterTurn ?? afterTurn);
     if (session === undefined) return { signer, envelopes };
     const as = signDelegation({ hash: trust.primitives.hash, swarmId: this.swarmId }, trust.signer, session.publicKey);
     return { signer, envelopes, as };

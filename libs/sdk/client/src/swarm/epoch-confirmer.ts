@@ -187,7 +187,9 @@ export class EpochConfirmer {
     const age = ageMs(this.confirmedAt);
     if (age < RENEW_MS) return true;
     // An executed request suggests that a quorum is available again, so retry a failed attempt sooner.
-    this.start(own === undefined ? RETRY_MS.nonce : RETRY_MS.certificate);
+    const retryMs = own === undefined ? RETRY_MS.nonce : RETRY_MS.certificate;
+    // A confirmation can be outdated at once, if the machine was suspended or its clock was set.
+    this.start(this.failed === undefined ? 0 : retryMs);
     const isSlow = this.byNonce.isRunning && performance.now() - this.byNonce.startMs >= FALLBACK_MS;
     if (this.failed !== undefined || isSlow) this.fallBack(own);
     return age < CONFIRMATION_MS;

@@ -51,7 +51,13 @@ export class SignedProposals {
     private readonly access: SignedAccess,
   ) {
     const { nonces, submitter } = access;
-    this.own = new Envelopes(trust.signer, trust.genesis.table, nonces, submitter.submit.bind(submitter));
+    this.own = new Envelopes(
+      trust.signer,
+      trust.genesis.table,
+      nonces,
+      submitter.submit.bind(submitter),
+      link.runtime?.afterTurn,
+    );
   }
 
   /** Signs and submits a proposal, in one envelope with the others of this event-loop iteration. */
@@ -89,7 +95,13 @@ export class SignedProposals {
     const as = signDelegation({ hash, swarmId: swarmId(hash, trust.genesis) }, trust.signer, signer.publicKey);
     const submitter = new Submitter(link, { ...trust, signer }, this.access.proofs);
     const submit = submitter.submit.bind(submitter);
-    const envelopes = new Envelopes(delegatedSigner(signer, as), trust.genesis.table, { next: 1n }, submit);
+    const envelopes = new Envelopes(
+      delegatedSigner(signer, as),
+      trust.genesis.table,
+      { next: 1n },
+      submit,
+      link.runtime?.afterTurn,
+    );
     return { as, proposer: clientId(hash, trust.signer.publicKey), envelopes };
   }
 }

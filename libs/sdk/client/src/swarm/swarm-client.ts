@@ -428,7 +428,7 @@ export class SwarmClient extends Closable {
       category,
       priority,
       proposer: '',
-      expiresAt: Math.floor(Date.now() + timeoutMs) as Millis,
+      expiresAt: Math.floor((this.parts.link.runtime ?? Date).now() + timeoutMs) as Millis,
       value: utf8.encode(proposedText(value)),
       metadata: metadata === undefined ? new Uint8Array(0) : utf8.encode(proposedText(metadata)),
     };

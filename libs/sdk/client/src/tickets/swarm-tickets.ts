@@ -102,6 +102,7 @@ export class SwarmTickets {
       feeds,
       closed: parts.closed,
       running,
+      store: parts.channel.members.link.runtime?.store,
       keysOf: (policy, options) => lookUpKeys(parts, policy, options),
       firstProtocol: isFirst ? protocolOf(trust.genesis.table) : 0,
       protocol: () => (parts.checks === undefined ? 0 : protocolOf(parts.checks.proofs.epochs.newest.table)),

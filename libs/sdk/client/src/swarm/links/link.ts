@@ -1,6 +1,7 @@
 import type { AnswerOf, ApiEndpoint, CallArguments, CallName } from '@concordat/api';
 import { pathFields, responseTimeoutMs, routeOf } from '@concordat/api/routes';
 import { RefusedRequest } from '../../ask-members';
+import type { TicketStore } from '../../tickets/ticket-store';
 import type { SocketLike } from '../live-frames';
 
 /** The timeout, abort signal and headers of a request. */
@@ -60,8 +61,21 @@ export type ClientEndpoint = ApiEndpoint | CallName;
  */
 export type MemberAddress = Pick<SwarmLink, 'ask' | 'race'>;
 
+/** What a swarm in the client's own process provides in place of the machine's clock, event loop and disk (ADR 58). */
+export interface LinkRuntime {
+  /** Returns the time from which the deadlines of requests are counted, in milliseconds since 1970. */
+  readonly now: () => number;
+  /** Runs the callback in a later event-loop iteration, even if a test has replaced the timers. */
+  readonly afterTurn: (callback: () => void) => void;
+  /** Registers a function that renews all leases of the client at once. */
+  readonly onRenewalDue: (renew: () => Promise<unknown>) => void;
+  /** The default store of protected functions. */
+  readonly store: TicketStore;
+}
+
 /** A transport to the members of a swarm: HTTP or NATS. */
 export interface SwarmLink {
+  readonly runtime?: LinkRuntime;
   /** True for HTTP, which also supports the operations that have no NATS endpoint. */
   readonly isHttp?: true;
   /** The number of distinct members that the link can address. Default: 1. */
