@@ -65,6 +65,7 @@ const BOUNDARIES = [
   { type: 'tool', may: ['pure', 'contract', 'system', 'adapter', 'kit', 'sdk', 'tool'] },
   { type: 'lab', may: ['pure', 'contract', 'system', 'adapter', 'sdk', 'harness', 'tool'] },
   { type: 'app', may: ['pure', 'contract', 'system', 'adapter', 'host', 'kit', 'sdk', 'harness', 'tool', 'lab'] },
+  { type: 'test-kit', may: ['pure', 'contract', 'adapter', 'host', 'kit', 'sdk'] },
   { type: 'testing', may: ['pure', 'contract', 'system', 'adapter', 'host', 'kit', 'sdk', 'harness', 'testing'] },
 ];
 
@@ -135,6 +136,8 @@ function boundaryRule({ specs }) {
   }));
   // These belong to no project: the root package.json, which contains the version, and the tests' polling function.
   const allow = ['../../../package.json', '@concordat/until'];
+  // The only entries of apps that other projects import (ADR 58).
+  allow.push('@concordat/consensus-node/parts', '@concordat/client/testing');
   return [
     'error',
     {
@@ -209,6 +212,7 @@ const TIME_STAMPS = [
   'libs/sdk/client/src/tickets/{action-markers,store-upkeep}.ts',
   'apps/consensus-node/src/testing/fake-sharing.ts',
   'apps/consensus-node/src/api/local-operator.ts',
+  'apps/test-kit/src/swarm-clock.ts',
   'apps/orchestrator/src/{orchestrator,status/security-status}.ts',
   'apps/security-monitor/src/security-monitor.ts',
   'apps/memory-logger/src/{memory-logger,log/alarm,api/log-api}.ts',

@@ -227,6 +227,8 @@ const NODE_CLIENT = forNode(
 );
 // Without strict mode, a protected function that is called without a receiver would get the global object as `this`.
 NODE_CLIENT.output.strict = true;
+// V8 parses a file faster if it has only ASCII characters and no comments.
+Object.assign(NODE_CLIENT.output, { charset: 'ascii', comments: false });
 NODE_CLIENT.output.plugins.push(BUILTIN_FALLBACK);
 
 /** The client's subpaths for frameworks, each with its entry file in the client's sources and its framework's packages. */
@@ -257,21 +259,38 @@ const ADAPTER_BUNDLES = Object.keys(ADAPTERS).flatMap((name) => [
   forAdapter(name, 'cjs', 'cjs'),
 ]);
 
-/** The test kit has its own bundle, so that other programs load neither the sandbox nor the members' state machine. */
-const TEST_KIT = defineConfig({
-  ...NODE_CLIENT,
-  input: { testing: 'libs/sdk/client/src/test-kit/index.ts' },
-  plugins: [
-    {
-      name: 'shared-errors',
-      resolveId: (source) => (source === './state-error-class' ? { id: './index.cjs', external: true } : null),
-    },
-  ],
-});
+/**
+ * The imports of the test kit that other bundles provide. The client's bundle provides its classes, so that a program
+ * sees one copy of each. The API's schemas are loaded on demand.
+ */
+const BESIDE_TEST_KIT = {
+  '@concordat/client': './index.cjs',
+  '@concordat/client/package': './index.cjs',
+  './state-error-class': './index.cjs',
+  './schemas': './testing-schemas.cjs',
+};
+
+/** The test kit has its own bundles, so that other programs load neither the sandbox nor a member's code. */
+const TEST_KIT = Object.entries({ testing: 'index', 'testing-schemas': 'schemas' }).map(([name, file]) =>
+  defineConfig({
+    ...NODE_CLIENT,
+    input: { [name]: `apps/test-kit/src/${file}.ts` },
+    treeshake: { moduleSideEffects: [{ test: /\/(libs\/[a-z-]+|apps)\/[a-z-]+\/src\//, sideEffects: false }] },
+    plugins: [
+      {
+        name: 'shared-bundles',
+        resolveId: (source) =>
+          Object.hasOwn(BESIDE_TEST_KIT, source) ? { id: BESIDE_TEST_KIT[source], external: true } : null,
+      },
+    ],
+    // Jest's CommonJS runtime has no `import()`.
+    output: { ...NODE_CLIENT.output, dynamicImportInCjs: false },
+  }),
+);
 
 /** The bundles of each project, by the project's name. */
 export const PROJECTS = {
   ...Object.fromEntries(Object.keys(BUNDLES).map((app) => [basename(app), forApp(app)])),
   dashboard: [PAGE, APPROVER_PAGE],
-  client: [VERIFIER, CLIENT, NODE_CLIENT, TEST_KIT, ...ADAPTER_BUNDLES],
+  client: [VERIFIER, CLIENT, NODE_CLIENT, ...TEST_KIT, ...ADAPTER_BUNDLES],
 };

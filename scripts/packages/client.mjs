@@ -8,10 +8,11 @@ import { MANIFEST, readText, VERSION } from './manifest.mjs';
 import { LICENSES, SBOM } from './third-party.mjs';
 
 const BROWSER = { types: './browser.d.mts', default: './browser.mjs' };
-/** The entry file of each subpath, in the client's sources. */
+const source = (name) => `libs/sdk/client/src/${name}`;
+/** The entry file of each subpath. */
 const ENTRIES = {
-  ...Object.fromEntries(Object.entries(ADAPTERS).map(([name, { entry }]) => [name, entry])),
-  testing: 'test-kit/index.ts',
+  ...Object.fromEntries(Object.entries(ADAPTERS).map(([name, { entry }]) => [name, source(entry)])),
+  testing: 'apps/test-kit/src/index.ts',
 };
 const SUBPATHS = Object.keys(ENTRIES);
 const PEERS = Object.values(ADAPTERS).flatMap(({ peers }) => peers);
@@ -82,10 +83,9 @@ const nodeFiles = (name, declarations) => ({
 
 /** Writes the package `@concordat/client` from the last build into an empty directory. */
 export async function stageClient(folder) {
-  const source = (name) => `libs/sdk/client/src/${name}`;
   const { texts, exportsOf } = await declarationsOf(
     ['package-entry.ts', 'browser-client.ts'].map(source),
-    Object.values(ENTRIES).map(source),
+    Object.values(ENTRIES),
   );
   const [node, browser, ...subpaths] = texts;
   const verifiers = exportsOf(source('verify.ts'));
@@ -95,6 +95,7 @@ export async function stageClient(folder) {
     'package.json': `${JSON.stringify(CLIENT_MANIFEST, null, 2)}\n`,
     ...Object.fromEntries([SBOM, LICENSES].map((name) => [name, built(name)])),
     'types.d.cts': node,
+    'testing-schemas.cjs': built('testing-schemas.cjs'),
     ...nodeFiles('index', rootTypes(exportsOf(source('package-entry.ts')), './types.cjs', current)),
     'verify.cjs': commonJsExports(verifiers, './index.cjs'),
     'verify.mjs': moduleExports(verifiers, './index.mjs'),

@@ -9,7 +9,7 @@ import { readJson, readText } from './manifest.mjs';
 
 const absolute = (path) => join(ROOT, path).replaceAll('\\', '/');
 const CALLS = { api: absolute('libs/platform/api/src/index.ts'), probe: absolute('libs/platform/api/src/probe.ts') };
-const isOurs = (file) => file.startsWith(absolute('libs/'));
+const isOurs = (file) => ['libs/', 'apps/'].some((folder) => file.startsWith(absolute(folder)));
 /** The only package whose types a subpath may import. */
 const PEER = '@nestjs/common';
 const isOfPeer = (file) => file.includes(`/node_modules/${PEER}/`);

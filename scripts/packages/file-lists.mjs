@@ -52,6 +52,7 @@ const EXPECTED = {
     'browser.d.mts',
     'browser.mjs',
     'quickjs.wasm',
+    'testing-schemas.cjs',
     ...['index', 'ai-sdk', 'langchain', 'nestjs', 'openai-agents', 'testing', 'verify'].flatMap((name) =>
       ['cjs', 'd.cts', 'd.mts', 'mjs'].map((extension) => `${name}.${extension}`),
     ),

@@ -43,6 +43,12 @@ export const BENCHMARKS = {
     processes: true,
     browser: true,
   },
+  'test-swarm': {
+    file: 'swarm/test-swarm.ts',
+    about: 'the start of the in-process test swarm, compared with `concordat up`',
+    args: '[ROUNDS]',
+    processes: true,
+  },
   'app-code': {
     file: 'libraries/app-libraries.ts',
     about: 'the size, loading cost and steps of valibot, zod and a hash in an application',

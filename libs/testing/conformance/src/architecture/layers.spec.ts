@@ -35,7 +35,7 @@ describe('the architecture documentation', () => {
     const page = read('docs/architecture.md').replace(/ +/g, ' ');
     const entries = parents
       .flatMap((parent) => directoriesIn(parent).map((name) => `${parent}/${name}`))
-      .map((project) => `| \`${project}\` | ${String(/"type:(\w+)"/.exec(read(`${project}/project.json`))?.[1])} |`);
+      .map((project) => `| \`${project}\` | ${String(/"type:([\w-]+)"/.exec(read(`${project}/project.json`))?.[1])} |`);
     expect(entries.filter((entry) => !page.includes(entry))).toEqual([]);
   });
 });

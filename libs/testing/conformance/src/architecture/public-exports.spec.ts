@@ -1,4 +1,5 @@
 import * as client from '@concordat/client';
+import * as testing from '@concordat/client/testing';
 import * as verify from '@concordat/client/verify';
 import { filesIn, textOf } from './repository-files';
 
@@ -19,12 +20,14 @@ const VERIFY = `
   verifyLogFile verifyEntry verifyEvidence verifyEvidenceText verifyEvidenceBytes
   genesisFromJson epochTableFromJson parseExactly readLogText fetchEpochChain
   portablePrimitives verifierPrimitives CertificateError`;
+const TESTING = 'testSwarm testApp';
 
 const IMPORT = /(?:import|const) \{([^}]*)\} (?:from |= require\()'@concordat\/client(\/verify)?'/g;
 
 it.each([
   ['@concordat/client', client, ROOT],
   ['@concordat/client/verify', verify, VERIFY],
+  ['@concordat/client/testing', testing, TESTING],
 ])('%s has exactly the listed values, apart from deprecated ones', (_, exported, listed) => {
   expect(Object.keys(exported).sort()).toEqual(listed.trim().split(/\s+/).sort());
 });
