@@ -22,6 +22,7 @@ export class TestClients {
   readonly store = memoryStore();
   private readonly open = new Map<SwarmLink, SwarmClient>();
   private readonly renewals = new Set<() => Promise<unknown>>();
+  private readonly stopping = new AbortController();
   private stalling: Promise<void> | undefined;
 
   constructor(private readonly parts: TestClientParts) {}
@@ -54,8 +55,12 @@ export class TestClients {
     await Promise.all([...this.renewals].map((renew) => renew()));
   }
 
+  /** Closes all clients. A function that ignores its signal would otherwise outlast the timeout of the test's hook. */
   async close(): Promise<void> {
-    await Promise.all([...this.open.values()].map((client) => client.close()));
+    await Promise.all([
+      ...[...this.open.values()].map((client) => client.close()),
+      this.parts.turns.settle().then(() => this.stopping.abort()),
+    ]);
   }
 
   private linkOf(keyId: string, isAdmitted: boolean): SwarmLink {
@@ -64,6 +69,7 @@ export class TestClients {
       now: clock.now,
       afterTurn: turns.next,
       onRenewalDue: (renew) => void this.renewals.add(renew),
+      stopping: this.stopping.signal,
       store: this.store,
     };
     const link: SwarmLink = {

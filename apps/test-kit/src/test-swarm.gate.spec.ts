@@ -153,6 +153,23 @@ describe.each(['real', 'fake'])('a test swarm with %s timers', (timers) => {
     await expect(swarm.loseLock('free')).rejects.toThrow('the lock "free" has no holder');
   });
 
+  it('closes while a function ignores the signal of its lock', async () => {
+    const { signal } = await new Promise<{ signal: AbortSignal }>((started) => {
+      void client.state.withLock('stuck', (lock) => new Promise(() => started(lock)));
+    });
+    await swarm.close();
+    expect(signal.aborted).toBe(true);
+  });
+
+  it('makes a ticket unsure if its function advances the clock beyond settle_ms', async () => {
+    await swarm.setPolicy('pay', { rule: 0, settle_ms: 60_000 });
+    const { result } = await protect(async () => {
+      await swarm.advance(60_000);
+      return (await client.tickets.find('pay', 'k'))?.state;
+    }).run();
+    expect(result).toBe('unsure');
+  });
+
   it('ends every waiting call when it closes', async () => {
     await client.state.lock('held');
     const waits = [
@@ -187,6 +204,14 @@ describe("a test swarm under Jest's clock", () => {
     await state.put('session', '', { lease: await state.grant(5_000) });
     await jest.advanceTimersByTimeAsync(10_000);
     expect(lock.signal.aborted).toBe(false);
+    expect((await state.get('session')).entry).toBeNull();
+  });
+
+  it('advances after the test has cleared all timers', async () => {
+    const { state } = swarm.client;
+    await state.put('session', '', { lease: await state.grant(5_000) });
+    jest.clearAllTimers();
+    await swarm.advance(5_000);
     expect((await state.get('session')).entry).toBeNull();
   });
 

@@ -45,6 +45,6 @@ export interface TestSwarm extends Record<AsyncDisposeKey, () => Promise<void>> 
    */
   loseLock(name: string): Promise<void>;
 
-  /** Closes all clients, and stops the swarm. */
+  /** Closes all clients, and stops the swarm. It aborts the signals of running functions, but does not wait for them. */
   close(): Promise<void>;
 }

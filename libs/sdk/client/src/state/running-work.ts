@@ -1,3 +1,5 @@
+import { onAbort } from '../swarm/waiting';
+
 /** How long `close` waits for running functions (docs/limits.md). */
 export const RUNNING_WAIT_MS = 10_000;
 
@@ -5,6 +7,9 @@ export const RUNNING_WAIT_MS = 10_000;
 export class RunningWork {
   private count = 0;
   private readonly onIdle = new Set<() => void>();
+
+  /** `abandoned` ends a wait early. */
+  constructor(private readonly abandoned?: AbortSignal) {}
 
   get isIdle(): boolean {
     return this.count === 0;
@@ -26,12 +31,14 @@ export class RunningWork {
     return new Promise((resolve) => {
       const end = (): void => {
         clearTimeout(timer);
+        forget();
         this.onIdle.delete(end);
         resolve(this.isIdle);
       };
       const timer = setTimeout(end, RUNNING_WAIT_MS);
+      const forget = onAbort(this.abandoned, end);
       this.onIdle.add(end);
-      if (this.isIdle) end();
+      if (this.isIdle || this.abandoned?.aborted === true) end();
     });
   }
 }

@@ -25,7 +25,7 @@ export interface StateFeatures {
 
 /** Creates all features on one channel. */
 export function createStateFeatures(parts: TicketParts): StateFeatures {
-  const running = new RunningWork();
+  const running = new RunningWork(parts.channel.members.link.runtime?.stopping);
   const closing = new AbortController();
   const waitingParts = { ...parts, closed: closing.signal };
   const state = new SwarmState(parts.channel, running);

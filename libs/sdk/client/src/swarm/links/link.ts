@@ -69,6 +69,8 @@ export interface LinkRuntime {
   readonly afterTurn: (callback: () => void) => void;
   /** Registers a function that renews all leases of the client at once. */
   readonly onRenewalDue: (renew: () => Promise<unknown>) => void;
+  /** Aborts when the swarm stops. `close` then no longer waits for running functions. */
+  readonly stopping: AbortSignal;
   /** The default store of protected functions. */
   readonly store: TicketStore;
 }
