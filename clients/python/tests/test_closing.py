@@ -9,13 +9,14 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
-from concordat_client import AsyncSwarm, StateError
+from concordat_client import AsyncSwarm, StateError, with_ticket
 from concordat_client.state.locks import Held
 
 from .async_fakes import Gate, eventually, run
 from .fakes import GENESIS, WAIT_SECONDS, Call, Member, until
 from .state_fakes import results
 from .test_ticket_executors import Executor
+from .ticket_fakes import PAYER, PAYMENT
 
 WAIT = "concordat_client.state.leases.RUNNING_WAIT_SECONDS"
 
@@ -120,6 +121,24 @@ class ClosingWithEffects(Executor):
             until(lambda: self.swarm._session.closings == 1)
             gate.opened.set()
         self.assertEqual((closing.result(), paying.result()["repeated"], self.response()), (1, False, ("done", 90)))
+
+    def test_a_task_that_closes_the_client_waits_for_the_effect_of_another_task(self) -> None:
+        client = AsyncSwarm(*self.swarm.servers, genesis=GENESIS, key=PAYER)
+        entered: list[bool] = []
+
+        @with_ticket(client, kind="pay", store=self.store)
+        async def pay(*_: object) -> None:
+            entered.append(True)
+            await eventually(lambda: client.blocking._session.closings)
+
+        async def main() -> None:
+            paying = asyncio.ensure_future(pay(5, PAYMENT))
+            await eventually(lambda: entered)
+            await client.close()
+            self.assertEqual([each["outcome"] for each in self.finished], ["done"])
+            await paying
+
+        run(main())
 
     def close_and_count_reports(self) -> int:
         self.swarm.close()

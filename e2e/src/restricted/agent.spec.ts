@@ -100,6 +100,18 @@ describe('a restricted agent', () => {
     await counted('state_unordered_reads_total{result="ok"}');
   });
 
+  it('watches one exact key, unless it may not read it', async () => {
+    const { state } = agent.client;
+    const key = `~${agent.id}/job/1`;
+    const after = await state.put(key, 'old');
+    for (const each of [`${key}0`, key]) await state.put(each, 'new');
+    const watch = state.watch(key, { exact: true, after });
+    expect((await watch.next()).value).toMatchObject({ key, value: 'new' });
+    await watch.return();
+    await expect(state.watch('hidden', { exact: true }).next()).rejects.toMatchObject({ code: 'NOT_PERMITTED' });
+    await state.deletePrefix(key);
+  });
+
   it('gets errors that name what it may not do', async () => {
     const { client } = agent;
     const outside = { code: 'NOT_PERMITTED', message: expect.stringContaining(`~${agent.id}/`) as unknown };

@@ -1,6 +1,7 @@
 import { ConcordatHealthIndicator, ConcordatModule } from '../nestjs';
 import { connect } from '../swarm/connect';
 import { connect as connectInBrowser } from '../swarm/connect-browser';
+import { UnreachableError } from '../swarm/errors';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { linkOfProtocol, type StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
@@ -60,7 +61,17 @@ describe('put with ifRevision', () => {
     expect(warnings).toEqual([]);
   });
 
-  it.each([null, NaN, '1', -1])('rejects the revision %p instead of writing', async (ifRevision) => {
+  it('reports no conflict with its own write after a lost response', async () => {
+    link.all(async ({ honest }) => {
+      link.all((asked) => asked.honest());
+      await honest();
+      throw new UnreachableError('the response was lost');
+    });
+    const revision = await client.state.put('k', 'mine', { ifRevision: 0 });
+    expect((await client.state.get('k')).entry).toMatchObject({ revision, version: 1 });
+  });
+
+  it.each([null, NaN, '', '1', -1])('rejects the revision %p instead of writing', async (ifRevision) => {
     await expect(client.state.put('k', '', { ifRevision } as never)).rejects.toMatchObject({ code: 'INVALID_FIELD' });
     expect(link.asked).toEqual([]);
   });

@@ -146,4 +146,29 @@ describe('a client that closes while an effect runs', () => {
     expect(await settled(scene.agent.tickets.find('pay', 'invoice-17'))).toMatchObject({ state: 'done' });
     expect(effect).toHaveBeenCalledTimes(1);
   });
+
+  it('stores the outcome of an effect that outlasts the wait, and reports it after a restart', async () => {
+    const scene = new TicketScene();
+    const key = new Uint8Array(32).fill(7);
+    const first = scene.link.client(key);
+    scene.policy({ executors: [first.tickets.id ?? ''] });
+    const entered = deferred();
+    const ended = deferred();
+    const effect = jest.fn(() => (entered.resolve(), ended.promise.then(() => 'paid')));
+    const store = newStore();
+    const payWith = (swarm: SwarmClient) =>
+      requireApproval(effect, { kind: 'pay', key: 'invoice-17', cost: 0, swarm, store }).run();
+    const paying = failureOf(payWith(first));
+    await settled(entered.promise);
+    await settled(first.close());
+    ended.resolve();
+    expect(await settled(paying)).toMatchObject({ code: 'UNREPORTED', result: 'paid' });
+    const restarted = scene.link.client(key);
+    expect(await settled(payWith(restarted))).toMatchObject({
+      result: 'paid',
+      repeated: true,
+      ticket: { state: 'done' },
+    });
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
 });
