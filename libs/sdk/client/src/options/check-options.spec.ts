@@ -18,7 +18,7 @@ type MethodsOf<Name extends string, T> = {
 type Method = MethodsOf<'swarm', SwarmClient> | { [Name in Part]: MethodsOf<Name, SwarmClient[Name]> }[Part];
 
 // A new method does not compile until it has a row in the table, or a reason here.
-void ({
+export const WITHOUT_ROW = {
   'swarm.app': 'no options',
   'swarm.close': 'no options',
   'swarm.vote': 'alias',
@@ -27,7 +27,7 @@ void ({
   'changes.of': 'no options',
   'clients.proveKey': 'no options',
   'apps.sendPage': 'not public',
-} satisfies Record<Exclude<Method, Call>, string>);
+} satisfies Record<Exclude<Method, Call>, string>;
 
 let link: StateLink;
 let client: SwarmClient;
@@ -121,7 +121,7 @@ describe('any other unknown option', () => {
         target,
         Array(4).fill(options),
       );
-      return Symbol.asyncIterator in Object(result) ? (result as AsyncGenerator).next() : result;
+      return Symbol.asyncIterator in Object(result) ? await (result as AsyncGenerator).next() : result;
     };
     const failure = String(
       await run()

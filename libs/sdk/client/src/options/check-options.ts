@@ -49,7 +49,7 @@ export function checkOptions<Name extends Call, Options extends object>(
   options: (Options & InTable<Name, Options>) | undefined,
 ): void {
   const given: unknown = options;
-  if (typeof given === 'string') return onString(call);
+  if (typeof given === 'string') onString(call);
   // `map` passes an index in place of the options.
   if (typeof given !== 'object' || given === null) return;
   const known: readonly string[] = OPTIONS[call];
