@@ -135,6 +135,13 @@ describe.each(['real', 'fake'])('a test swarm with %s timers', (timers) => {
     expect((await client.status()).stable_sequence).toBeGreaterThanOrEqual(windowSize);
   });
 
+  it("applies an operator's approval after an advance", async () => {
+    const { changes, tickets } = swarm.operator;
+    await swarm.advance(400 * DAY_MS);
+    await changes.approve(await changes.of((operator) => operator.tickets.setBudget('daily', 5)));
+    expect(await tickets.budgets()).toMatchObject([{ name: 'daily', limit: 5 }]);
+  });
+
   it('runs an application', async () => {
     await swarm.operator.apps.deploy('echo', 'export const calls = { echo: (text) => text };', { callers: 'anybody' });
     expect(await client.app('echo').call('echo', 'ä')).toBe('ä');

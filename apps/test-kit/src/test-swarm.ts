@@ -8,6 +8,7 @@ import {
   createEpochTable,
   digestOfBytes,
   genesisToJson,
+  getOrInsert,
   nodeId,
   swarmId,
   toBase64Url,
@@ -58,9 +59,9 @@ export async function testSwarm(): Promise<TestSwarm> {
   const member = new LoneMember(identity, clock, turns);
   const clients = new TestClients({ identity, api: new MemberApi(member), clock, turns });
   const expiry = new Expiry({ member, clock, turns, clients });
-  const operator = clients.create(operatorKey);
-  const approver = clients.create(approverKey);
-  const party = clients.create(memberKey);
+  const ownClients = new Map<KeyPair, SwarmClient>();
+  const clientOf = (key: KeyPair): SwarmClient => getOrInsert(ownClients, key, () => clients.create(key));
+  const operator = clientOf(operatorKey);
   const clientIds: string[] = [];
   const steps = new Turns<'time'>();
   let closing: Promise<void> | undefined;
@@ -74,7 +75,7 @@ export async function testSwarm(): Promise<TestSwarm> {
     const key = suite.generate();
     if (admission !== undefined) {
       const proof = toBase64Url(suite.sign(key.privateKey, admissionBytes(identity.swarmId, PARTY, admission.name)));
-      await party.clients.admit({ ...admission, party: PARTY, key: toBase64Url(key.publicKey), proof });
+      await clientOf(memberKey).clients.admit({ ...admission, party: PARTY, key: toBase64Url(key.publicKey), proof });
     }
     clientIds.push(idOf(key));
     return clients.create(key, admission !== undefined);
@@ -115,8 +116,8 @@ export async function testSwarm(): Promise<TestSwarm> {
       await operator.tickets.setPolicy({ ...defaults, ...terms });
     },
     pendingTicket,
-    approve: (ticket) => approver.tickets.vote(ticket, true),
-    reject: (ticket, reason) => approver.tickets.vote(ticket, false, { reason }),
+    approve: (ticket) => clientOf(approverKey).tickets.vote(ticket, true),
+    reject: (ticket, reason) => clientOf(approverKey).tickets.vote(ticket, false, { reason }),
     now: clock.now,
     advance: (ms) => inTurn(() => expiry.advance(ms)),
     loseLock: (name) => inTurn(() => expiry.loseLock(name)),

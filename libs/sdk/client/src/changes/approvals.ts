@@ -26,8 +26,8 @@ const URGENT_EFFECTS: Partial<Record<StateOperation['op'], string>> = { halt: 'h
  * Returns when a new approval expires. Members compare that with log time, which a wrong date can leave far ahead of
  * the clock. Call this after an ordered request, from which the channel learns of that.
  */
-export const approvalExpiry = ({ renewedDeadline = 0 }: Channel, lifeMs: number): number =>
-  Math.max(Date.now(), renewedDeadline) + lifeMs;
+export const approvalExpiry = ({ renewedDeadline = 0, members }: Channel, lifeMs: number): number =>
+  Math.max((members.link.runtime ?? Date).now(), renewedDeadline) + lifeMs;
 
 /**
  * The result of an approval. `last_applied` is set if a pending change repeats one that was applied before. `result` is the

@@ -29,7 +29,8 @@ export async function lookUpKeys(
   const clients = new SwarmClients(parts);
   try {
     const records = (await clients.getMany(policy.approvers.flatMap(keysOf), options)).filter((each) => each !== null);
-    return { unusable: unusableKeys(records, Date.now(), clients.parties), canChange: records.length > 0 };
+    const nowMs = (parts.channel.members.link.runtime ?? Date).now();
+    return { unusable: unusableKeys(records, nowMs, clients.parties), canChange: records.length > 0 };
   } catch {
     options.signal?.throwIfAborted();
     return { unusable: [], canChange: true };
