@@ -28,6 +28,8 @@ const RUNNERS = {
 /** The numbers of parts among which `.ci/full` divides these checks. Raise one when a part nears 20 minutes. */
 const PROCESS_PARTS = 5;
 const MUTANT_PARTS = 2;
+/** This suite has its own part, so that the part `releases` stays within 20 minutes. */
+const OWN_PROGRAMS = 'e2e/released/own-programs.spec.ts';
 
 /**
  * The suites that depend on the NATS server's behaviour, as files or directories. Each part of `.ci/full` that is named
@@ -140,7 +142,8 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
       select('full', 'acceptance').map((spec) => [`acceptance-${basename(spec, '.spec.ts')}`, jest([spec])]),
     ),
     ...Object.fromEntries(Object.entries(BROKER_SUITES).map(([part, paths]) => [part, onCurrentBroker(paths)])),
-    releases: jest(select('full', 'released')),
+    releases: jest(select('full', 'released').filter((spec) => spec !== OWN_PROGRAMS)),
+    'released-programs': jest(select('full', 'released').filter((spec) => spec === OWN_PROGRAMS)),
     packages: [...jest(select('full', 'installed')), script('examples', 'scripts/examples.mjs')],
     platforms: jest(select('full', 'platforms')),
     operations: [
