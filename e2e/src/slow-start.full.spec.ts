@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@concordat/until';
+import { CLI } from './testing/command-line';
 import { UpProcess } from './testing/local-up';
 import { childrenOf, lives, send } from './testing/process-tree';
 
@@ -17,7 +18,12 @@ describe('`concordat up` on a slow machine', () => {
   let members: number[];
 
   const start = async (): Promise<void> => {
-    up = await UpProcess.start(join(temporary, 'swarm'), ['--no-guards']);
+    const env = { ...process.env, CONCORDAT_START_TIMEOUT_MS: '90000' };
+    up = await UpProcess.start(join(temporary, 'swarm'), ['--no-guards'], {
+      command: process.execPath,
+      args: [CLI],
+      env,
+    });
   };
 
   /** Lets the members run in short slices until `up` has reported `count` events. */
@@ -59,13 +65,13 @@ describe('`concordat up` on a slow machine', () => {
   );
 
   it(
-    'fails if two members are frozen and the others idle, and starts from the same data afterwards',
+    'times out if two members are frozen and the others idle, and starts from the same data afterwards',
     async () => {
       for (const pid of members.slice(2)) send(pid, 'SIGCONT');
       await expect(up.ready()).rejects.toThrow('it did not start');
       const { code, message } = up.events.at(-1)?.['error'] as { code: string; message: string };
       expect(code).toBe('NO_QUORUM');
-      for (const pid of members.slice(0, 2)) expect(message).toContain(`(pid ${pid}) does not respond and has done no`);
+      for (const pid of members.slice(0, 2)) expect(message).toContain(`(pid ${pid}) does not respond`);
       expect(message).toContain('is not participating: it cannot exchange messages with a quorum');
       expect(message).toContain('are unchanged: keep this directory');
       expect(message).not.toMatch(/delete/i);

@@ -36,6 +36,9 @@ import { waitForMember, noMemberReachable } from './reachability';
 import { OperatorSigner } from './operator-signer';
 import { OrchestratorApi } from './orchestrator-api';
 
+/** How long an orchestrator that has loaded may need to respond and to reach a member. */
+const CONNECT_MAX_MS = 30_000;
+
 /** The options of `concordat guard protect`. */
 export interface ProtectOptions {
   readonly swarmId?: string;
@@ -154,19 +157,20 @@ export class Protection {
     const wait = new StartWait({ signal, output: this.session.output });
     const firstPid = started?.process.pid;
     let reason = 'it did not start' as string | undefined;
+    let loadedMs = 0;
     const poll = async () => {
       const status = await api.call('get_security_status', {}, { timeoutMs: wait.probeTimeoutMs }).catch(messageOf);
       reason = typeof status === 'string' ? status : undefined;
-      // The work of an orchestrator that was restarted after an exit is not progress.
-      const pid = started?.process.pid === firstPid ? firstPid : undefined;
+      const isConnected = typeof status !== 'string' && status.consensus.connected_nodes.length > 0;
+      // Only the first process of our own orchestrator can still be loading.
+      if (reason !== undefined && firstPid !== undefined && started?.process.pid === firstPid) loadedMs = wait.waitedMs;
       return {
-        result: () => (typeof status !== 'string' && status.consensus.connected_nodes.length > 0 ? api : undefined),
-        observed: [{ name: 'orchestrator', pid, responds: reason === undefined }],
+        result: () => (isConnected || wait.waitedMs - loadedMs >= CONNECT_MAX_MS ? isConnected : undefined),
         waitingFor: `the orchestrator to ${reason === undefined ? 'reach a member' : 'respond'}`,
       };
     };
     // The only rejection is Ctrl-C, which is reported with the last reason.
-    if ((await wait.until(poll).catch(() => undefined)) !== undefined) return api;
+    if ((await wait.until(poll).catch(() => undefined)) === true) return api;
     if (reason === undefined) throw noMemberReachable(this.genesis, `by the orchestrator at ${url}`);
     throw new CliError(EXIT.unreachable, 'NO_ORCHESTRATOR', `the orchestrator does not respond: ${reason}`);
   }

@@ -7,7 +7,7 @@ import { healthy, untilMembersPass, type StartedMember } from './members/health-
 import { lastLines, logSize, repairsIn } from './processes/log-tail';
 import { MemberProcess, type MemberEnd, type MemberSpec, type SpawnMember } from './processes/member-process';
 import { type Reaper } from './processes/reaper';
-import { STALL_ADVICE } from './start/stall-advice';
+import { TIMEOUT_ADVICE } from './start/timeout-advice';
 import { StartWait, type StartWaitOptions } from './start/start-wait';
 
 /**
@@ -122,17 +122,17 @@ export class LocalSwarm {
   }
 
   /**
-   * Starts all members and waits until all pass `check`, for as long as they make progress. Rejects with a CliError
+   * Starts all members and waits until all pass `check`, or the start times out. Rejects with a CliError
    * that includes the last log lines of the failed member, or with the signal's reason.
    */
   async start(options: StartWaitOptions & { readonly signal: AbortSignal }, check = healthy): Promise<void> {
-    for (const { process } of this.members) process.start();
     const wait = new StartWait({ ...options, signal: AbortSignal.any([options.signal, this.startFailed.signal]) });
+    for (const { process } of this.members) process.start();
     const laggards = await untilMembersPass(this.members, check, wait).finally(() => (this.started = true));
     const [first] = laggards;
     if (first === undefined) return;
     const others = laggards.length > 1 ? ` (${laggards.length - 1} other members are not healthy either)` : '';
-    const what = `${wait.stallText}, and ${first.nodeId} is not healthy${others}: ${first.reason}. ${STALL_ADVICE}`;
+    const what = `${wait.timeoutText}, and ${first.nodeId} is not healthy${others}: ${first.reason}. ${TIMEOUT_ADVICE}`;
     throw this.startError('NOT_HEALTHY', first.nodeId, what);
   }
 

@@ -20,11 +20,11 @@ describe('a nats-server that does not become ready', () => {
     return startServer({ binary, storeDir: join(folder.path, 'nats') }, reaper, wait);
   }
 
-  it('is awaited while it works, and is ended when it has stopped working', async () => {
-    const fake = new FakeWait((seconds) => ({ cpuMs: Math.min(seconds, 60) * 20, ioCalls: 0 }));
+  it('is ended when the start times out', async () => {
+    const fake = new FakeWait({ CONCORDAT_START_TIMEOUT_MS: '120000' });
     await expect(start(fake)).rejects.toMatchObject({
       code: 'timeout',
-      message: expect.stringMatching(/has done no work for at least 60 s.*are unchanged/s) as string,
+      message: expect.stringMatching(/not finished within 120 s.*does not respond.*are unchanged/s) as string,
     });
     expect([fake.seconds, watched.size]).toEqual([120, 0]);
   });

@@ -40,10 +40,10 @@ describe('the first proposal', () => {
     await expect(attemptsAfter(undecided('rejected'))).rejects.toThrow('is rejected, not decided');
   });
 
-  it('fails with the last error when the start stalls, and says that the data is unchanged', async () => {
+  it('fails with the last error when the start times out, and says that the data is unchanged', async () => {
     await expect(attemptsAfter(undecided('expired'), 2)).rejects.toMatchObject({
       code: 'NOT_DECIDED',
-      message: expect.stringMatching(/no progress for \d+ s.*p is expired.*in here are unchanged/s) as string,
+      message: expect.stringMatching(/not finished within \d+ s.*p is expired.*in here are unchanged/s) as string,
     });
   });
 });

@@ -11,10 +11,10 @@ import {
   type HttpApi,
   type ProposalState,
 } from '@concordat/tooling';
-import { dataIsUnchanged, STALL_ADVICE } from '../start/stall-advice';
+import { dataIsUnchanged, TIMEOUT_ADVICE } from '../start/timeout-advice';
 import { type StartWait } from '../start/start-wait';
 import { memberApi } from './member-api';
-import { type LocalMemberStatus, observationOf } from './member-status';
+import { type LocalMemberStatus } from './member-status';
 
 /** The value of a new swarm's first proposal. */
 export const FIRST_VALUE = { action: 'update_strategy', parameters: { algorithm: 'advanced_planning' } };
@@ -36,7 +36,7 @@ export interface FirstDecisionOptions {
   readonly token: string | undefined;
   readonly folder: string;
   readonly wait: StartWait;
-  /** Queries the current status of all members. */
+  /** Queries the current status of all members. A rejection ends the wait. */
   readonly poll: () => Promise<readonly LocalMemberStatus[]>;
 }
 
@@ -60,7 +60,7 @@ const isRetried = (thrown: unknown): boolean =>
 /**
  * Submits a first proposal and verifies its certificate offline. Tries the members in turn, because one member may fail
  * where others succeed, for example if its gateway's nonce counter is damaged. After a timeout, tries again until the
- * start stalls. Otherwise, if all fail, rejects with the first member's CliError. If their disks are nearly full, there
+ * start times out. Otherwise, if all fail, rejects with the first member's CliError. If their disks are nearly full, there
  * is no decision: the swarm must still serve reads and deletes.
  */
 export async function decideFirst<Asked extends { readonly url: string }>(
@@ -73,7 +73,7 @@ export async function decideFirst<Asked extends { readonly url: string }>(
     const failures: unknown[] = [];
     for (const asked of members) {
       ended.signal.throwIfAborted();
-      const timeoutMs = Math.min(wait.progress.scaled(ATTEMPT_TIMEOUT_MS), TIMEOUT_MS.max);
+      const timeoutMs = Math.min(wait.scaled(ATTEMPT_TIMEOUT_MS), TIMEOUT_MS.max);
       try {
         return { first: await decideAt(memberApi(asked.url, token), genesis, timeoutMs), asked };
       } catch (thrown) {
@@ -93,14 +93,11 @@ export async function decideFirst<Asked extends { readonly url: string }>(
       await wait.pause(ended.signal);
     }
   };
-  const round = async () => ({
-    observed: (await poll()).map(observationOf),
-    waitingFor: 'the members to decide a test proposal',
-  });
+  const round = () => poll().then(() => ({ waitingFor: 'the members to decide a test proposal' }));
   const decided = await wait.during(tryUntilDecided(), round).finally(() => ended.abort());
   if (decided !== undefined) return decided;
   const last = lastFailure === undefined ? '' : ` The last attempt failed: ${messageOf(lastFailure)}`;
-  const message = `the members have not decided a test proposal, and ${wait.stallText}.${last}\n${dataIsUnchanged(folder)} ${STALL_ADVICE}`;
+  const message = `the members have not decided a test proposal, and ${wait.timeoutText}.${last}\n${dataIsUnchanged(folder)} ${TIMEOUT_ADVICE}`;
   const { exitCode, code } =
     lastFailure instanceof CliError ? lastFailure : { exitCode: EXIT.no, code: 'NOT_DECIDED' as const };
   throw new CliError(exitCode, code, message, { cause: lastFailure });

@@ -1,5 +1,7 @@
 import type { AnswerOf } from '@concordat/api';
-import { isWell } from './health-wait';
+import { FakeServer } from '@concordat/tooling/testing';
+import { FakeWait } from '../testing/fake-wait';
+import { healthy, isWell, untilMembersPass } from './health-wait';
 
 const FULL = {
   status: 'degraded',
@@ -22,4 +24,17 @@ describe('the health of a starting member', () => {
   ])('%s', (_title, change, expected) => {
     expect(isWell({ ...FULL, ...change } as unknown as AnswerOf<'get_health'>)).toBe(expected);
   });
+});
+
+it('waits for a member that does not respond until its process exits', async () => {
+  const server = await FakeServer.listen({});
+  const fake = new FakeWait();
+  const process = {
+    get pid() {
+      return fake.seconds < 40 ? 7 : undefined;
+    },
+  };
+  const member = { nodeId: 'node-0', url: server.url, process };
+  const laggards = await untilMembersPass([member], healthy, fake.wait).finally(() => server.close());
+  expect([fake.seconds, laggards]).toEqual([40, [{ nodeId: 'node-0', reason: 'its process has exited' }]]);
 });

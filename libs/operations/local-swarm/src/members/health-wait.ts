@@ -1,5 +1,5 @@
 import type { AnswerOf } from '@concordat/api';
-import { type StartWait } from '../start/start-wait';
+import { silenceText, type StartWait } from '../start/start-wait';
 import { memberApi } from './member-api';
 
 type Health = AnswerOf<'get_health'>;
@@ -38,19 +38,9 @@ export const healthy: MemberCheck = (health) => (isWell(health) ? undefined : `i
 export const following: MemberCheck = (health, url) =>
   health.status === 'degraded' ? undefined : healthy(health, url);
 
-/** Returns the numbers in a member's health that grow while it starts. Views are not among them: they grow for ever. */
-export const reachedBy = (health: Health | undefined): Record<string, number> =>
-  health === undefined
-    ? {}
-    : {
-        peers: health.total_nodes - health.out_of_reach.length,
-        decisions: health.total_decisions,
-        epoch: health.epoch,
-      };
-
 /**
- * Waits until each member has passed `check` once. Resolves with the members that had not when the start stalled.
- * Rejects when the signal of `wait` aborts.
+ * Waits until each member has passed `check` once. Resolves with the members that had not when the start timed out,
+ * or when all their processes had exited. Rejects when the signal of `wait` aborts.
  */
 export async function untilMembersPass(
   members: readonly StartedMember[],
@@ -58,31 +48,23 @@ export async function untilMembersPass(
   wait: StartWait,
 ): Promise<Laggard[]> {
   const laggards = new Map(members.map((member) => [member, '']));
-  const poll = async (member: StartedMember): Promise<Health | undefined> => {
+  const poll = async (member: StartedMember): Promise<void> => {
     const { url, process } = member;
     try {
       const health = await memberApi(url).call('get_health', {}, { timeoutMs: wait.probeTimeoutMs });
       const reason = await check(health, url);
       if (reason === undefined) laggards.delete(member);
       else laggards.set(member, reason);
-      return health;
     } catch {
-      laggards.set(member, process.pid === undefined ? 'its process has exited' : wait.silenceText(process.pid));
-      return undefined;
+      laggards.set(member, process.pid === undefined ? 'its process has exited' : silenceText(process.pid));
     }
   };
   const remaining = (): Laggard[] => [...laggards].map(([{ nodeId }, reason]) => ({ nodeId, reason }));
   await wait.until(async () => {
-    const observed = await Promise.all(
-      [...laggards.keys()].map(async (member) => {
-        const health = await poll(member);
-        const { nodeId: name, process } = member;
-        const reached = reachedBy(health);
-        return { name, pid: process.pid, responds: health !== undefined, reached, unbounded: ['decisions'] };
-      }),
-    );
+    await Promise.all([...laggards.keys()].map(poll));
+    const isOver = [...laggards.keys()].every(({ process }) => process.pid === undefined);
     const waitingFor = remaining().map(({ nodeId, reason }) => `${nodeId} (${reason})`);
-    return { result: () => laggards.size === 0 || undefined, observed, waitingFor: waitingFor.join(', ') };
+    return { result: () => isOver || undefined, waitingFor: waitingFor.join(', ') };
   });
   return remaining();
 }

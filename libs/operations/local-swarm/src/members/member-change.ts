@@ -13,7 +13,7 @@ export interface ChangedSwarm {
   readonly token: string | undefined;
 }
 
-/** Waits until a member is ready to vote. Rejects with a CliError if it stops making progress. */
+/** Waits until a member is ready to vote. Rejects with a CliError if its process exits, or the wait times out. */
 export async function untilItVotes(member: LocalMember, options?: StartWaitOptions): Promise<void> {
   const wait = new StartWait(options);
   const votes: MemberCheck = async (_, url) => {

@@ -1,8 +1,7 @@
 import { type AnswerOf } from '@concordat/api';
 import { type LocalMember, type LocalSwarm } from '../local-swarm';
-import { type Observation } from '../start/start-progress';
-import { type StartWait } from '../start/start-wait';
-import { isWell, reachedBy } from './health-wait';
+import { silenceText, type StartWait } from '../start/start-wait';
+import { isWell } from './health-wait';
 import { memberApi } from './member-api';
 
 const PROBE_TIMEOUT_MS = 2_000;
@@ -53,7 +52,8 @@ async function statusOf(member: LocalMember, swarm: LocalSwarm, wait?: StartWait
   } catch {
     const deaths = swarm.deathsOf(member.nodeId);
     const { pid } = member.process;
-    const there = pid === undefined ? 'its process was stopped' : (wait?.silenceText(pid) ?? 'it does not respond');
+    const there =
+      pid === undefined ? 'its process was stopped' : wait === undefined ? 'it does not respond' : silenceText(pid);
     if (deaths === undefined) return { ...unreachable, state: 'coming', reason: there };
     const isOut = deaths.count > 1 || !member.process.isToRun;
     return { ...unreachable, state: isOut ? 'out' : 'coming', reason: deaths.reason };
@@ -66,11 +66,3 @@ export const isGone = ({ state, answers }: Pick<LocalMemberStatus, 'state' | 'an
 
 /** Returns true if a member is running, but has stopped executing. */
 export const isHalted = ({ health }: Pick<LocalMemberStatus, 'health'>): boolean => health?.status === 'halted';
-
-/** Converts a status for a StartWait. The work of a process that exits again and again is not progress. */
-export const observationOf = (status: LocalMemberStatus): Observation => ({
-  name: status.member.nodeId,
-  pid: isGone(status) ? undefined : status.member.process.pid,
-  responds: status.answers,
-  reached: { ...reachedBy(status.health), ready: Number(status.state === 'ready') },
-});

@@ -1,6 +1,6 @@
 import { CliError, commandLine, EXIT } from '@concordat/tooling';
 import { type LocalSwarm } from '../local-swarm';
-import { dataIsUnchanged, STALL_ADVICE } from '../start/stall-advice';
+import { dataIsUnchanged, TIMEOUT_ADVICE } from '../start/timeout-advice';
 import { type StartWait } from '../start/start-wait';
 import { type LocalMemberStatus } from './member-status';
 
@@ -63,13 +63,13 @@ export function noQuorum(
   const who = missing.map((one) => missingText({ ...one, help: undefined }));
   const way =
     first === undefined
-      ? STALL_ADVICE
+      ? TIMEOUT_ADVICE
       : `Fix the problems above, and repeat the command. If these members' keys or data are lost, a successor swarm can continue from the decided state (\`${commandLine('operator', 'sign-succession', '--help')}\`).`;
-  const stall = wait.progress.isStalled ? `, and ${wait.stallText}` : '';
+  const timeout = wait.hasTimedOut ? `, and ${wait.timeoutText}` : '';
   const logLines = first === undefined ? [] : [swarm.lastLinesOf(first.nodeId)];
   const code = ended.length === missing.length ? 'MEMBER_ENDED' : 'NO_QUORUM';
   const lines = [
-    `too few members are participating to form a quorum, so nothing can be decided${stall}.`,
+    `too few members are participating to form a quorum, so nothing can be decided${timeout}.`,
     ...who,
     `${dataIsUnchanged(folder)} ${way}`,
     ...logLines,

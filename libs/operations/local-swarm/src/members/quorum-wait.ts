@@ -1,5 +1,5 @@
 import { type StartWait } from '../start/start-wait';
-import { isGone, type LocalMemberStatus, observationOf } from './member-status';
+import { isGone, type LocalMemberStatus } from './member-status';
 
 /** How long to wait, once a quorum is ready, for members that are still starting. */
 const LATE_MAX_MS = 10_000;
@@ -8,6 +8,16 @@ const LATE_MAX_MS = 10_000;
  * other.
  */
 const SETTLE_MS = 1_000;
+
+/** Returns whether this duration has passed since the timer's start. */
+type Timer = (durationMs: number) => boolean;
+
+/** The timer extends each duration by the machine's slowness up to its start. */
+function startTimer(wait: StartWait): Timer {
+  const startMs = wait.waitedMs;
+  const scaledSecondMs = wait.scaled(1_000);
+  return (durationMs) => wait.waitedMs - startMs >= (durationMs / 1_000) * scaledSecondMs;
+}
 
 /** The options of `untilQuorum`. */
 export interface QuorumWaitOptions {
@@ -19,24 +29,25 @@ export interface QuorumWaitOptions {
 
 /**
  * Waits until at least one member is ready, which means that a quorum exists. Then waits briefly for the remaining
- * members, and resolves with the status of all members. If the start stalls first, or too many members have failed
+ * members, and resolves with the status of all members. If the start times out first, or too many members have failed
  * permanently, no member in the result is `ready`. Rejects when the signal of `wait` aborts.
  */
 export async function untilQuorum({ wait, poll, onReady }: QuorumWaitOptions): Promise<readonly LocalMemberStatus[]> {
-  const { progress } = wait;
   let statuses: readonly LocalMemberStatus[] = [];
-  let quorumSinceMs: number | undefined;
+  let sinceQuorum: Timer | undefined;
+  let sinceComplete: Timer | undefined;
   const isOver = (): boolean => {
     if (statuses.every(({ isWell, state }) => isWell && state === 'ready') || statuses.every(isGone)) return true;
     if (statuses.some(({ state }) => state === 'ready')) {
       // Counted from the first quorum, because slow members miss heartbeats and lose it again and again.
-      quorumSinceMs ??= progress.waitedMs;
+      sinceQuorum ??= startTimer(wait);
       const isAnyoneComing = statuses.some(({ state }) => state === 'coming');
-      return progress.waitedMs - quorumSinceMs >= progress.scaled(isAnyoneComing ? LATE_MAX_MS : SETTLE_MS);
+      return sinceQuorum(isAnyoneComing ? LATE_MAX_MS : SETTLE_MS);
     }
     // If every member either responds or has failed permanently, no further member will start.
     const isComplete = statuses.some(isGone) && statuses.every((status) => status.answers || isGone(status));
-    return isComplete && progress.sinceProgressMs >= progress.scaled(LATE_MAX_MS);
+    sinceComplete = isComplete ? (sinceComplete ?? startTimer(wait)) : undefined;
+    return sinceComplete?.(LATE_MAX_MS) === true;
   };
   await wait.until(async () => {
     statuses = await poll();
@@ -44,7 +55,6 @@ export async function untilQuorum({ wait, poll, onReady }: QuorumWaitOptions): P
     onReady(statuses.length - unready.length);
     return {
       result: () => isOver() || undefined,
-      observed: statuses.map(observationOf),
       waitingFor: waitingText(unready),
     };
   });

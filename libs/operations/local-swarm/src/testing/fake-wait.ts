@@ -1,5 +1,4 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type ProcessUsage } from '../start/process-usage';
 import { StartWait } from '../start/start-wait';
 
 /** A StartWait whose pauses take no real time, with the clock and the notices that it uses. */
@@ -9,8 +8,7 @@ export class FakeWait {
   readonly stop = new AbortController();
   readonly wait: StartWait;
 
-  /** `usageAt` returns the usage of every process. By default, the processes do no work. */
-  constructor(usageAt: (seconds: number) => ProcessUsage | undefined = () => ({ cpuMs: 0, ioCalls: 0 })) {
+  constructor(env: NodeJS.ProcessEnv = {}) {
     const output = { event: (_: unknown, human: string) => void this.notices.push(human) };
     this.wait = new StartWait(
       { signal: this.stop.signal, output },
@@ -21,10 +19,7 @@ export class FakeWait {
           await nextTurn(undefined, { signal });
           this.seconds += 1;
         },
-        readUsage: (pids) => {
-          const usage = usageAt(this.seconds);
-          return Promise.resolve(new Map(usage === undefined ? [] : pids.map((pid) => [pid, usage])));
-        },
+        env,
       },
     );
   }
