@@ -84,15 +84,46 @@ describe('an option that would change the result', () => {
     ['put', 'ttl', 'lease', (options) => client.state.put('k', '', options)],
     ['create', 'ttlMs', 'lease', (options) => client.state.create('k', '', options)],
     ['update', 'ttl', 'lease', (options) => client.state.update('k', '', 1, options)],
+    ['deletePrefix', 'if_revision', 'txn', (options) => client.state.deletePrefix('k', options)],
+    ['txn', 'if_revision', 'if', (options) => client.state.txn({}, options)],
+    ['txn', 'ttlMs', 'lease', (options) => client.state.txn({}, options)],
     ['connect', 'url', 'servers', (options) => connect(options)],
   ])('rejects %s with %s before it sends a request', async (_, name, real, call) => {
     await expect(call({ [name]: 0, [real]: undefined })).rejects.toThrow(new RegExp(`^${name}: .*\`${real}\``));
     expect(link.asked).toEqual([]);
   });
 
+  it('is also rejected if the options inherit it', async () => {
+    const options = Object.create({ if_revision: 1 }) as object;
+    await expect(client.state.put('k', '', options)).rejects.toThrow(/^if_revision: /);
+  });
+
   it('only warns beside the real option', async () => {
     await client.state.put('k', '', { if_revision: 5, ifRevision: 0 } as object);
     expect(callsWarnedAbout('if_revision')).toEqual(['state.put']);
+  });
+});
+
+describe('an option that is a getter of a class', () => {
+  it('is read by connect, which would otherwise select the local swarm', async () => {
+    class Settings {
+      get servers(): string {
+        return 'http://127.0.0.1:1';
+      }
+    }
+    const connected = await connect(new Settings());
+    expect(connected.state.id).toBeUndefined();
+    await connected.close();
+  });
+
+  it('is read by elect', async () => {
+    class Settings {
+      get waitMs(): number {
+        return 0;
+      }
+    }
+    await client.state.elect('leader', 'a');
+    await expect(client.state.elect('leader', 'b', new Settings())).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
   });
 });
 

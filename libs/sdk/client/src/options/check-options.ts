@@ -24,12 +24,17 @@ function warnOnce(message: string): void {
 const optionError = (call: Call, message: string): Error =>
   TYPE_ERROR_CALLS.includes(call) ? new TypeError(message) : new StateError('INVALID_FIELD', message);
 
-function onUnknown(call: Call, name: string, options: Readonly<Record<string, unknown>>): void {
+function checkHarmful(call: Call, options: Readonly<Record<string, unknown>>): void {
+  for (const { names, unless, advice } of HARMFUL_NAMES[call] ?? []) {
+    const name = names.find((each) => options[each] !== undefined);
+    if (name !== undefined && unless.every((real) => options[real] === undefined))
+      throw optionError(call, `${name}: unknown option; ${advice}`);
+  }
+}
+
+function onUnknown(call: Call, name: string): void {
   const known = OPTIONS[call].join(', ');
   if (STRICT_CALLS.includes(call)) throw optionError(call, `${name}: unknown option; the options are ${known}`);
-  const harmful = HARMFUL_NAMES[call]?.find(({ names }) => names.includes(name));
-  if (harmful?.unless.every((real) => options[real] === undefined) === true)
-    throw optionError(call, `${name}: unknown option; ${harmful.advice}`);
   warnOnce(`${call} ignores the unknown option ${JSON.stringify(name)}; its options are ${known}`);
 }
 
@@ -54,6 +59,14 @@ export function checkOptions<Name extends Call, Options extends object>(
   if (typeof given !== 'object' || given === null) return;
   const known: readonly string[] = OPTIONS[call];
   const fields = given as Readonly<Record<string, unknown>>;
+  checkHarmful(call, fields);
   for (const name of Object.keys(fields))
-    if (!known.includes(name) && fields[name] !== undefined) onUnknown(call, name, fields);
+    if (!known.includes(name) && fields[name] !== undefined) onUnknown(call, name);
+}
+
+/** Copies options. Unlike a spread, it keeps the known options that they inherit, such as the getters of a class. */
+export function copyOptions<Options extends object>(call: Call, options: Options): Options {
+  const known: readonly string[] = OPTIONS[call];
+  const present = known.filter((name) => name in Object(options));
+  return { ...options, ...Object.fromEntries(present.map((name) => [name, options[name as keyof Options]])) };
 }

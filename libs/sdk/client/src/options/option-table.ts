@@ -198,5 +198,10 @@ export const HARMFUL_NAMES: { readonly [Name in Call]?: readonly HarmfulNames[] 
   'state.create': [TTL],
   'state.update': [TTL],
   'state.delete': [IF_REVISION],
+  'state.deletePrefix': [{ ...IF_REVISION, unless: [], advice: 'for a condition, use `txn`' }],
+  'state.txn': [
+    { ...IF_REVISION, unless: [], advice: "add the condition to the transaction's `if`" },
+    { ...TTL, unless: [], advice: 'to let a key expire, give its step a `lease`' },
+  ],
   'app.call': [IDEMPOTENCY_KEY],
 };

@@ -6,7 +6,7 @@ import {
   type LockState,
   type StateOperationName,
 } from '@concordat/shared-state';
-import { checkOptions } from '../options/check-options';
+import { checkOptions, copyOptions } from '../options/check-options';
 import { SwarmError, UnreachableError } from '../swarm/errors';
 import { call, type LinkOptions, UNVERIFIED } from '../swarm/links/link';
 import { type Channel, order, type Outcome, callLimitsOf } from './channel';
@@ -183,7 +183,7 @@ export class SwarmState {
    * });
    * ```
    */
-  txn(transaction: Transaction, options: CallOptions = {}): Promise<TransactionAnswer> {
+  async txn(transaction: Transaction, options: CallOptions = {}): Promise<TransactionAnswer> {
     checkOptions('state.txn', options);
     return this.order({ ...transaction, op: 'txn' }, options);
   }
@@ -313,7 +313,7 @@ export class SwarmState {
    */
   elect(name: string, value: string, options: Omit<LockOptions, 'value'> = {}): Promise<HeldLock> {
     checkOptions('state.elect', options);
-    return this.take(name, 1, { ...options, value });
+    return this.take(name, 1, { ...copyOptions('state.elect', options), value });
   }
 
   /**

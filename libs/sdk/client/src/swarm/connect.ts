@@ -4,7 +4,7 @@ import { brokerAccess, brokerAddresses, connectBus, moveToReadyMember } from '@c
 import { genesisFromJson } from '@concordat/protocol';
 import { WebSocket } from 'ws';
 import { resolveOptions } from '../contexts/context-options';
-import { checkOptions } from '../options/check-options';
+import { checkOptions, copyOptions } from '../options/check-options';
 import type { ConnectOptions } from './connect-options';
 import { ANSWER_BYTES_MAX } from './links/answer-body';
 import { createHttpLink } from './links/create-http-link';
@@ -38,7 +38,7 @@ export type { ConnectOptions };
 export async function connect(given: ConnectOptions = {}): Promise<SwarmClient> {
   checkOptions('connect', given);
   checkOptions('connect.brokerFiles', given.brokerFiles);
-  const options = resolveOptions(given);
+  const options = resolveOptions(copyOptions('connect', given));
   const genesis = options.genesis === undefined ? undefined : genesisFromJson(options.genesis);
   if (genesis === undefined) checkWithoutGenesis(options);
   const trust = genesis && trustOf(genesis, verifierPrimitives(genesis.table.signatureScheme), options);
