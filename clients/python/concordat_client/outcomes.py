@@ -92,6 +92,7 @@ class Tries:
         self._verdicts: dict[str, str] = {}
         self.was_received = False
         self.may_be_accepted = False
+        self.pool_full: SwarmError | None = None
         self._copies = 0
         # The failures of copies that had no effect. Other threads append to it.
         self._refused_copies: list[Exception] = []
@@ -103,6 +104,8 @@ class Tries:
         self.failures[server] = failed
         self.was_received = True
         self.may_be_accepted |= not isinstance(failed, SwarmError) or is_in_doubt(failed)
+        if isinstance(failed, SwarmError) and failed.code == "POOL_FULL":
+            self.pool_full = failed
         verdict = verdict_of(failed)
         if verdict:
             self._verdicts[server] = verdict

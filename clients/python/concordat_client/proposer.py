@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import functools
 import json
 import time
@@ -101,9 +102,13 @@ class Proposer:
                 return proposal, self._receipt(proposal, start + timeout)
             except SwarmError as failed:
                 tries = [each.tries for each in proposal.carriers]
-                if all(each.is_refused(self._genesis["f"]) for each in tries):
-                    raise
-                raise unknown([*tries[-1].failures.copy().values(), failed]) from failed
+                if not all(each.is_refused(self._genesis["f"]) for each in tries):
+                    raise unknown([*tries[-1].failures.copy().values(), failed]) from failed
+                # Members check the fields before they look for room. After POOL_FULL, only the deadline can have
+                # become invalid.
+                if failed.code == "INVALID_FIELD" and (pool_full := tries[0].pool_full):
+                    raise copy.copy(pool_full) from None
+                raise
 
     def _check(self, request: Request, timeout: float) -> None:
         """Rejects a request locally if no honest member would accept it.

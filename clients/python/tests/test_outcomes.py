@@ -57,6 +57,11 @@ class FailedWriteOutcomes(unittest.TestCase):
         self.assertRaisesRegex(SwarmError, "^NONCE_USED", self.swarm(CONFLICT, CONFLICT, genesis=GENESIS).decide, 1)
         self.assertRaisesRegex(SwarmError, "^EXPIRED", self.swarm(EXPIRED, EXPIRED, genesis=GENESIS).decide, 1)
 
+    def test_a_signed_proposal_that_found_no_room_until_its_deadline_fails_with_pool_full(self) -> None:
+        full, late = SwarmError(429, "POOL_FULL", "no room"), SwarmError(400, "INVALID_FIELD", "too late")
+        swarm = self.swarm(mock.Mock(side_effect=[full, late]), refusing(400, "INVALID_FIELD"), genesis=GENESIS)
+        self.assertRaisesRegex(SwarmError, "^POOL_FULL", swarm.propose, 1)
+
     def test_an_invalid_token_is_reported_before_a_proposal_is_sent_to_the_only_member(self) -> None:
         swarm = self.swarm(None, genesis=GENESIS)
         with mock.patch.object(self.members[0], "about_epochs", refusing(401, "UNAUTHENTICATED")):

@@ -47,6 +47,7 @@ export class SignedWrite {
   /** For each rejection code, the members that returned it. */
   private readonly verdicts = new Map<string, Set<string>>();
   private readonly failures: unknown[] = [];
+  private poolFull: RefusedRequest | undefined;
   private refusals = 0;
   private wasReceived = false;
   private mayBeAccepted = false;
@@ -117,7 +118,9 @@ export class SignedWrite {
     if (this.openCopies > 0 && !this.isInadmissible) return new UnknownOutcomeError([...this.failures, thrown]);
     if (!this.wasReceived) return withEarlierCause(thrown, this.failures.at(-2));
     const isProven = this.isInadmissible || (this.isConfirmed(thrown) && !this.mayBeAccepted);
-    return isRefusal(thrown) && isProven ? thrown : new UnknownOutcomeError([...this.failures, thrown]);
+    if (!isRefusal(thrown) || !isProven) return new UnknownOutcomeError([...this.failures, thrown]);
+    // Members check the fields before they look for room. After POOL_FULL, only the deadline can have become invalid.
+    return thrown.code === 'INVALID_FIELD' ? (this.poolFull ?? thrown) : thrown;
   }
 
   private trackCopy<T>(copy: Promise<T>): Promise<T> {
@@ -135,6 +138,7 @@ export class SignedWrite {
     if (thrown instanceof NotSentError) return;
     this.wasReceived = true;
     this.mayBeAccepted ||= isInDoubt(thrown);
+    if (isRefusal(thrown) && thrown.code === 'POOL_FULL') this.poolFull = thrown;
     const verdict = verdictOf(thrown);
     if (verdict === undefined) return;
     this.refusals++;

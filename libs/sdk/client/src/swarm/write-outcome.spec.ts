@@ -80,6 +80,13 @@ describe("a client's signed proposal", () => {
     await expect(decide(over(expired, expired))).rejects.toMatchObject({ status: 'expired', code: 'NOT_DECIDED' });
   });
 
+  it('fails with POOL_FULL, not with an invalid deadline, if members had no room until the deadline', async () => {
+    const deadline = Date.now() + 1_000;
+    const full: Conduct = (url) =>
+      (Date.now() < deadline ? refuses(429, 'POOL_FULL') : refuses(400, 'INVALID_FIELD'))(url);
+    await expect(decide(over(full, full))).rejects.toMatchObject({ code: 'POOL_FULL' });
+  });
+
   it('fails with UNAUTHENTICATED before it is sent if the only member rejects the token', async () => {
     await expect(decide(over(refuses(401, 'UNAUTHENTICATED')))).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
     expect(posted).toEqual([]);
