@@ -138,6 +138,11 @@ describe('any other unknown option', () => {
     ]);
   });
 
+  it('warns of a URL in place of the options, although it has no fields of its own', async () => {
+    await client.state.get('a', new URL('http://127.0.0.1:1') as object);
+    expect(warnings).toEqual([expect.stringContaining('state.get ignores its options, which must be an object')]);
+  });
+
   const methods = (Object.keys(OPTIONS) as Call[]).filter((call) =>
     ['swarm', 'app', ...PARTS].some((owner) => call.startsWith(`${owner}.`)),
   );

@@ -38,7 +38,7 @@ function onUnknown(call: Call, name: string): void {
   warnOnce(`${call} ignores the unknown option ${JSON.stringify(name)}; its options are ${known}`);
 }
 
-function onString(call: Call): void {
+function onSingleValue(call: Call): void {
   const rule = `must be an object with any of ${OPTIONS[call].join(', ')}`;
   // A bare idempotency key would be ignored, and a retry would then run the call twice.
   if (STRICT_CALLS.includes(call) || call === 'app.call') throw optionError(call, `options: ${rule}`);
@@ -54,7 +54,7 @@ export function checkOptions<Name extends Call, Options extends object>(
   options: (Options & InTable<Name, Options>) | undefined,
 ): void {
   const given: unknown = options;
-  if (typeof given === 'string') onString(call);
+  if (typeof given === 'string' || given instanceof URL) onSingleValue(call);
   // `map` passes an index in place of the options.
   if (typeof given !== 'object' || given === null) return;
   const known: readonly string[] = OPTIONS[call];

@@ -44,7 +44,7 @@ export const OPTIONS = {
   'state.grant': CALL,
   'state.revoke': CALL,
   'state.lock': LOCK,
-  'state.withLock': LOCK,
+  'state.withLock': [...LOCK, 'permits'],
   'state.elect': [...CALL, 'ttlMs', 'waitMs'],
   'state.semaphore': LOCK,
   'state.acquire': [...CALL, 'value'],

@@ -29,11 +29,13 @@ describe('a client that closes while a function of withLock runs', () => {
   const holdersOf = (name: string): number[] => link.state.lock(name).holders.map(({ lease }) => lease);
 
   /** Starts a function under the lock `a`, which runs until the test calls `end`. */
-  async function begin() {
+  async function begin(options = {}) {
     const { promise, resolve: end } = deferred();
     let outcome: Promise<unknown> | undefined;
     const entered = new Promise<Pick<HeldLock, 'fence' | 'lease' | 'signal'>>((resolve) => {
-      outcome = failureOf(client.state.withLock('a', (lock) => (resolve(lock), promise), { ttlMs: TTL_MS }));
+      outcome = failureOf(
+        client.state.withLock('a', (lock) => (resolve(lock), promise), { ttlMs: TTL_MS, ...options }),
+      );
     });
     return { lock: await settled(entered), end, outcome };
   }
@@ -55,6 +57,19 @@ describe('a client that closes while a function of withLock runs', () => {
     expect([holdersOf('a'), onClosed.mock.calls.length]).toEqual([[], closings.length]);
     expect(await outcome).toMatchObject({ code: 'LEASE_ENDED' });
     expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it.each([
+    ['an election', { value: 'worker-7' }, { permits: 1, holders: [{ value: 'worker-7' }] }],
+    ['a semaphore', { permits: 3 }, { permits: 3, holders: [{}] }],
+  ])('keeps its place in %s until the function has ended', async (_, options, held) => {
+    const { end } = await begin(options);
+    const closing = client.close();
+    await pass(2 * TTL_MS);
+    expect(link.state.lock('a')).toMatchObject(held);
+    end();
+    await settled(closing);
+    expect(holdersOf('a')).toEqual([]);
   });
 
   it('neither renews nor revokes the lock of a function that outlasts the wait', async () => {

@@ -282,6 +282,8 @@ export class SwarmState {
    * Acquires a lock as `lock` does, runs `work`, releases the lock, and resolves with the result of `work`. If the
    * client closes meanwhile, it aborts the lock's signal and waits for `work`.
    *
+   * With `value`, it takes part in an election as `elect` does. With `permits`, it takes one permit as `semaphore` does.
+   *
    * @throws The error of `work`, or a {@link StateError} with the code `LEASE_ENDED` if the signal aborted before `work`
    *   finished. If the lock was lost, another holder may have run at the same time.
    * @example
@@ -292,11 +294,11 @@ export class SwarmState {
   async withLock<T>(
     name: string,
     work: (lock: Pick<HeldLock, 'name' | 'fence' | 'lease' | 'signal' | 'leftMs'>) => T | PromiseLike<T>,
-    options: LockOptions = {},
+    options: LockOptions & { readonly permits?: number | undefined } = {},
   ): Promise<T> {
     checkOptions('state.withLock', options);
     if (typeof work !== 'function') throw invalid('work', 'must be a function: call withLock(name, work, options)');
-    const lock = await this.take(name, 1, options);
+    const lock = await this.take(name, options.permits ?? 1, options);
     try {
       const result = await this.running.run(this.closing.signal, () => work(lock));
       lock.signal.throwIfAborted();
