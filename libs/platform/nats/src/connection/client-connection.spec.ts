@@ -6,13 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { until } from '@concordat/until';
-import { NatsError } from 'nats';
 import { type NatsBusOptions } from '../bus/bus-options';
 import { connectBus } from '../bus/connect-bus';
 import { type NatsBus } from '../bus/nats-bus';
 import { startBroker } from '../testing/broker';
 import { issueCertificate, type TestCertificate } from '../testing/certificates';
-import { connectClient } from './client-connection';
 
 it('connects and reconnects to a broker at localhost without querying a DNS server', async () => {
   const questions = [jest.spyOn(dns, 'resolve4'), jest.spyOn(dns, 'resolve6')];
@@ -41,22 +39,6 @@ it('fails over to a configured server that was down at the first connection', as
   } finally {
     await bus.close();
     await restarted.stop();
-  }
-});
-
-it('the NATS client creates no Error object for a successful request, and stops tracking requests once they succeed or fail', async () => {
-  const broker = await startBroker();
-  const connection = await connectClient({ servers: `nats://127.0.0.1:${broker.port}`, noAsyncTraces: true });
-  try {
-    connection.subscribe('echo', { callback: (_, message) => void message.respond(message.data) });
-    const errors = jest.spyOn(NatsError, 'errorForCode');
-    expect((await connection.request('echo', 'text')).string()).toBe('text');
-    expect(errors).not.toHaveBeenCalled();
-    await expect(connection.request('nobody')).rejects.toMatchObject({ code: '503' });
-    expect(connection).toHaveProperty('protocol.muxSubscriptions.reqs.size', 0);
-  } finally {
-    await connection.close();
-    await broker.stop();
   }
 });
 

@@ -1,7 +1,7 @@
 import { type NatsConnection } from 'nats';
 import { NatsConnectionImpl } from 'nats/lib/nats-base-client/nats';
 import { setTransportFactory } from 'nats/lib/nats-base-client/transport';
-import { keepConfiguredServers, poolOutgoingBuffers, skipUnusedRequestErrors } from './client-internals';
+import { keepConfiguredServers } from './client-internals';
 import { HostAddresses } from './host-addresses';
 import { LeanTransport, type TransportOptions } from './lean-transport';
 
@@ -18,7 +18,5 @@ export async function connectClient(options: TransportOptions): Promise<NatsConn
   setTransportFactory({ factory: () => new LeanTransport(), dnsResolveFn: (host) => addresses.of(host) });
   const connection = await NatsConnectionImpl.connect(options);
   keepConfiguredServers(connection);
-  skipUnusedRequestErrors(connection);
-  poolOutgoingBuffers(connection);
   return connection;
 }

@@ -1,7 +1,6 @@
 import { type Socket } from 'node:net';
-import { type Deferred, type Msg, type NatsConnection, type Subscription } from 'nats';
+import { type Deferred, type NatsConnection, type Subscription } from 'nats';
 import { type ProtocolHandler } from 'nats/lib/nats-base-client/protocol';
-import { RequestOne } from 'nats/lib/nats-base-client/request';
 import { ServerImpl } from 'nats/lib/nats-base-client/servers';
 import { toError } from '../deadline';
 import { LeanTransport } from './lean-transport';
@@ -43,43 +42,6 @@ export function openInbox(connection: NatsConnection): Subscription {
   const protocol = protocolOf(connection);
   (protocol as unknown as { initMux(): void }).initMux();
   return protocol.subscriptions.getMux() as Subscription;
-}
-
-/**
- * Completes successful requests without creating an error. The NATS client cancels each request after its reply, and
- * captures a stack trace for a cancellation error that nobody receives.
- */
-export function skipUnusedRequestErrors(connection: NatsConnection): void {
-  const protocol = protocolOf(connection);
-  const register = protocol.request.bind(protocol);
-  protocol.request = (request) => {
-    if (request instanceof RequestOne) request.resolver = resolveRequest;
-    return register(request);
-  };
-}
-
-/**
- * Takes the buffers of outgoing commands from the pool of Node.js. The NATS client allocates one outside the heap for
- * each command line, and another for each write.
- */
-export function poolOutgoingBuffers(connection: NatsConnection): void {
-  const protocol = protocolOf(connection);
-  const { outbound } = protocol;
-  const send = protocol.sendCommand.bind(protocol);
-  protocol.sendCommand = (line, ...payloads) => send(typeof line === 'string' ? Buffer.from(line) : line, ...payloads);
-  outbound.pack = () => {
-    if (outbound.buffers.length > 1) outbound.buffers = [Buffer.concat(outbound.buffers, outbound.byteLength)];
-  };
-}
-
-function resolveRequest(this: RequestOne, error: Error | null, reply: Msg): void {
-  if (error !== null) {
-    RequestOne.prototype.resolver.call(this, error, reply);
-    return;
-  }
-  this.timer.cancel();
-  this.mux.cancel(this);
-  this.deferred.resolve(reply);
 }
 
 /**
