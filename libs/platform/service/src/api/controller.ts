@@ -1,8 +1,7 @@
 import { selectOperation, type NamedOperation } from '@concordat/api';
 import { NATS_SERVICE, type ServiceContext } from '@concordat/nats';
 import { Get, HttpCode, Post, Req, Res, type Type } from '@nestjs/common';
-import { MessagePattern } from '@nestjs/microservices';
-import { PARAM_ARGS_METADATA } from '@nestjs/microservices/constants';
+import { Ctx, MessagePattern, Payload } from '@nestjs/microservices';
 import { whileAuthorized } from '../access/access-watch';
 import { httpSource, natsSource } from '../access/call-source';
 import { callerOf } from '../access/caller-check';
@@ -61,13 +60,6 @@ const RELEASES_WITH_REQUIRED_ENDPOINTS: readonly string[] = ['0.1.0', '0.2.0'];
 const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since'>[]): boolean =>
   !sharing.some(({ since }) => RELEASES_WITH_REQUIRED_ENDPOINTS.includes(since));
 
-/**
- * Declares empty parameter metadata, with which Nest passes the payload and the context unchanged. With `@Payload()`
- * and `@Ctx()`, Nest would create about ten promises per request to apply pipes, of which there are none.
- */
-const passArguments: ParameterDecorator = ({ constructor }, method) =>
-  Reflect.defineMetadata(PARAM_ARGS_METADATA, {}, constructor, method as string);
-
 function endpointMethod(endpoint: string, first: NamedOperation, sharing: readonly NamedOperation[]): Method {
   const read = natsReader(first, ...sharing.slice(1));
   const extras = {
@@ -78,7 +70,7 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
   };
   return {
     decorators: [MessagePattern(endpoint, NATS_SERVICE, extras)],
-    parameters: [passArguments],
+    parameters: [Payload(), Ctx()],
     value(payload: unknown, context: ServiceContext) {
       const header: Call['header'] = (name) => context.header(name);
       const { request, document } = read(payload, header, context.payload);
