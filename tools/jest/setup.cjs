@@ -15,6 +15,6 @@ process.emitWarning = (warning, ...rest) => {
   if (String(warning).includes('ignores the unknown option')) unknownOptions.push(new Error(warning));
   else emitWarning(warning, ...rest);
 };
-afterAll(() => {
+globalThis.afterAll(() => {
   if (unknownOptions.length > 0) throw unknownOptions[0];
 });
