@@ -27,7 +27,6 @@ const RUNNERS = {
 
 /** The numbers of parts among which `.ci/full` divides these checks. Raise one when a part nears 20 minutes. */
 const PROCESS_PARTS = 5;
-const MUTANT_PARTS = 2;
 /** This suite has its own part, so that the part `releases` stays within 20 minutes. */
 const OWN_PROGRAMS = 'e2e/released/own-programs.spec.ts';
 
@@ -132,9 +131,7 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
     units: jest([...select('quick'), ...select('full', 'unit')]),
     models: [reporting('models', 'tools/model/main.mjs')],
     ...Object.fromEntries(select('full', 'schedules').map((spec) => [basename(spec, '.spec.ts'), jest([spec])])),
-    ...numbered('mutants', MUTANT_PARTS, (index) => [
-      reporting('mutants', 'tools/mutants/main.mjs', `--shard=${index + 1}/${MUTANT_PARTS}`),
-    ]),
+    mutants: [reporting('mutants', 'tools/mutants/main.mjs')],
     ...numbered('processes', PROCESS_PARTS, (index) =>
       jest(select('full', 'processes').filter((_, at) => at % PROCESS_PARTS === index)),
     ),

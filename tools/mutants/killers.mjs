@@ -2,104 +2,110 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { bundleSimulator, ROOT } from './bundle.mjs';
-import { runJest } from './run-jest.mjs';
-import { runNode } from './run-process.mjs';
+import failureModule from './failure.cjs';
+import { Workers } from './workers.mjs';
 
-/** @import { Outcome, Patch, TestKiller, TestResult } from './types' */
+/** @import { Outcome, Patch, SeedSearch, TestKiller, TestResult } from './types' */
 
 const here = (/** @type {string} */ name) => fileURLToPath(new URL(name, import.meta.url));
 const escaped = (/** @type {string} */ text) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 const firstLine = (/** @type {string} */ text) => text.split('\n', 1)[0] ?? '';
 
+/** @type {Workers<Outcome>} */
+const simulators = new Workers(here('seeds-worker.mjs'));
+/** @type {Workers<{ readonly tests: readonly TestResult[] }>} */
+const jests = new Workers(
+  resolve(ROOT, 'node_modules/jest/bin/jest.js'),
+  '--ci',
+  `--config=${here('jest/config.cjs')}`,
+);
+
+/** Ends the processes that have run the killers. */
+export function endWorkers() {
+  simulators.end();
+  jests.end();
+}
+
 /** @param {string} reason @returns {Outcome} */
 const broken = (reason) => ({ verdict: 'broken', seeds: 0, durationMs: 0, reason });
+
+/** Runs seeds in a bundle of the simulator. @param {string} bundle @param {SeedSearch} search */
+export async function runSeedsIn(bundle, { options, seeds, rules }) {
+  const response = await simulators.run({ bundle, options, seeds, rules });
+  return 'fault' in response ? broken(`does not run: ${readable(response.fault)}`) : response;
+}
 
 /**
  * Runs simulator seeds against the patched sources.
  *
  * @param {readonly Patch[]} patches
- * @param {{ readonly options: object, readonly seeds: readonly number[], readonly rules: readonly string[] | 'any' }}
- * killer
+ * @param {SeedSearch} search
  * @param {string} folder the directory for the bundle
  * @returns {Promise<Outcome>}
  */
-export async function runSeeds(patches, { options, seeds, rules }, folder) {
+export async function runSeeds(patches, search, folder) {
   let bundle;
   try {
     bundle = await bundleSimulator(patches, folder);
   } catch (error) {
     return broken(`does not build: ${firstLine(String(error))}`);
   }
-  const request = JSON.stringify({ options, seeds, rules });
-  const { output, errors, code } = await runNode([here('run-seeds.mjs'), bundle, request]);
-  if (code !== 0) return broken(`does not run (code ${code}): ${errors.trim().slice(-300)}`);
-  return JSON.parse(output);
+  return runSeedsIn(bundle, search);
 }
 
 /**
- * Runs the given tests against the patched sources, and returns the result of each test.
+ * Runs the tests of some killers in one spec file against the patched sources. Returns the tests that have run.
  *
  * @param {readonly Patch[]} patches
- * @param {readonly TestKiller[]} tests
- * @returns {Promise<{ readonly fault: string | undefined, readonly results: readonly TestResult[] }>}
+ * @param {string} file
+ * @param {readonly (string | undefined)[]} titles the killers' titles; a killer without one needs the whole file
+ * @returns {Promise<{ readonly tests: readonly TestResult[] } | { readonly fault: string }>}
  */
-async function runTests(patches, tests) {
-  const files = [...new Set(tests.map(({ file }) => resolve(ROOT, file)))];
-  const pattern = `(${tests.map(({ title }) => escaped(title)).join('|')})$`;
-  const { fault, suites } = await runJest(patches, files, pattern);
-  if (fault !== undefined) return { fault, results: [] };
-  const unloaded = suites.find((suite) => suite.fault !== undefined);
-  return {
-    fault: unloaded === undefined ? undefined : `does not load: ${readable(unloaded.fault ?? '')}`,
-    results: suites.flatMap(({ file, tests: found }) => found.map((result) => ({ ...result, file }))),
-  };
+async function runSpec(patches, file, titles) {
+  const named = titles.filter((title) => title !== undefined);
+  const pattern = named.length < titles.length ? undefined : `(${named.map(escaped).join('|')})$`;
+  const response = await jests.run({ patches, path: resolve(ROOT, file), pattern });
+  if ('fault' in response) return { fault: `${file} fails outside its tests: ${readable(response.fault)}` };
+  const missing = named.find((title) => !response.tests.some((test) => test.title === title));
+  if (missing !== undefined)
+    return { fault: `${file} has no test "${missing}": update the title in tools/mutants/table` };
+  return { tests: response.tests.filter(({ status }) => status !== 'pending') };
 }
 
-const ACCIDENT = /^(TypeError|ReferenceError|SyntaxError|RangeError: Maximum call stack)/;
-
-/** @param {readonly TestResult[]} results @param {TestKiller} test */
-const resultsOf = (results, { file, title }) =>
-  results.filter(
-    (result) => result.title === title && result.file === resolve(ROOT, file) && result.status !== 'pending',
-  );
-
 /**
- * Runs one test against the patched sources.
+ * Runs a spec file, or its test with the killer's title, against the patched sources.
  *
  * @param {readonly Patch[]} patches
- * @param {TestKiller} test
+ * @param {TestKiller} killer
  * @returns {Promise<Outcome>}
  */
-export async function runTest(patches, test) {
-  const { fault, results } = await runTests(patches, [test]);
-  if (fault !== undefined) return broken(fault);
-  const found = resultsOf(results, test);
-  if (found.length === 0) return broken(`${test.file} has no test with that title`);
-  const durationMs = found.reduce((sum, { duration }) => sum + (duration ?? 0), 0);
-  const failed = found.find(({ status }) => status === 'failed');
-  if (failed === undefined) return { verdict: 'survived', seeds: 1, durationMs, reason: 'the test passes' };
-  const message = readable(failed.failureMessages[0] ?? '');
-  const verdict = ACCIDENT.test(message) ? 'broken' : 'killed';
-  return { verdict, seeds: 1, durationMs, reason: message };
+export async function runTest(patches, { file, title }) {
+  const run = await runSpec(patches, file, [title]);
+  if ('fault' in run) return broken(run.fault);
+  const durationMs = run.tests.reduce((sum, test) => sum + test.durationMs, 0);
+  const failed = run.tests.filter(({ status }) => status === 'failed');
+  const killing = failed.find(({ failure }) => failureModule.kindOfFailure(failure) === 'assertion');
+  const shown = killing ?? failed.at(-1);
+  if (shown === undefined) return { verdict: 'survived', seeds: 1, durationMs, reason: 'no test fails' };
+  return { verdict: killing === undefined ? 'broken' : 'killed', seeds: 1, durationMs, reason: failureOf(shown) };
 }
 
 /**
- * Runs the tests against the unpatched sources, and returns a message for each test that is missing or fails.
+ * Runs tests of one spec file against the unpatched sources. Returns a message if one is missing or fails.
  *
- * @param {readonly TestKiller[]} tests
- * @returns {Promise<string[]>}
+ * @param {string} file
+ * @param {readonly (string | undefined)[]} titles
+ * @returns {Promise<string | undefined>}
  */
-export async function failuresWithoutMutant(tests) {
-  const { fault, results } = await runTests([], tests);
-  if (fault !== undefined) return [fault];
-  return tests.flatMap((test) => {
-    const found = resultsOf(results, test);
-    if (found.length === 0) return [`${test.file} has no test "${test.title}"`];
-    return found
-      .filter(({ status }) => status !== 'passed')
-      .map(({ failureMessages }) => `${test.title}: ${readable(failureMessages[0] ?? '')}`);
-  });
+export async function failureWithoutMutant(file, titles) {
+  const run = await runSpec([], file, titles);
+  if ('fault' in run) return run.fault;
+  const failed = run.tests.find(({ status }) => status !== 'passed');
+  return failed && `${file}: ${failureOf(failed)}`;
 }
+
+/** @param {TestResult} test */
+const failureOf = ({ title, failure }) => `"${title}": ${readable(failure)}`;
 
 /** Shortens an assertion failure by removing colours, stack frames and empty lines. @param {string} message */
 function readable(message) {

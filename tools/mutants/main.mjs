@@ -1,15 +1,16 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
+import { Baseline } from './baseline.mjs';
 import { ROOT } from './bundle.mjs';
-import { failuresWithoutMutant, runSeeds, runTest } from './killers.mjs';
+import { endWorkers, runSeeds, runTest } from './killers.mjs';
 import { KNOWN_SEEDS, seedKillersOf } from './known-seeds.mjs';
-import { endJest } from './run-jest.mjs';
 import patchModule from './patch.cjs';
 import { failureText, killRow } from './report.mjs';
-import { recentFiles, sampleOf, shardOf } from './sample.mjs';
-import { selfCheck } from './self-check.mjs';
+import { recentFiles, sampleOf } from './sample.mjs';
+import { selfChecks } from './self-check.mjs';
 import { MUTANTS } from './table/index.mjs';
 
 /** @import { Kill, Mutant } from './types' */
@@ -17,8 +18,6 @@ import { MUTANTS } from './table/index.mjs';
 /** The number of processes that run concurrently. */
 const WORKERS = 2;
 const PROGRESS_INTERVAL = 50;
-/** The number of test files in one run without a mutant. All files together can exceed a run's time limit. */
-const BASELINE_FILES = 16;
 
 /** @type {Record<string, number>} */
 const knownSeeds = JSON.parse(readFileSync(resolve(ROOT, KNOWN_SEEDS), 'utf8'));
@@ -29,21 +28,15 @@ const seedsFor = (key, max) => [
   ...Array.from({ length: max }, (_, at) => at + 1),
 ];
 
-/** Returns a function that creates a new subdirectory of `base` on each call. @param {string} base */
-function folders(base) {
-  let made = 0;
-  return () => {
-    const folder = join(base, String(made++));
-    mkdirSync(folder);
-    return folder;
-  };
-}
-
-/** Runs all tasks, `WORKERS` at a time. @param {readonly (() => Promise<void>)[]} work */
-async function inParallel(work) {
-  const left = [...work];
+/**
+ * Calls `run` with each item, `WORKERS` at a time.
+ *
+ * @template T @param {readonly T[]} items @param {(item: T) => Promise<void>} run
+ */
+async function inParallel(items, run) {
+  const left = [...items];
   const worker = async () => {
-    for (let next = left.shift(); next !== undefined; next = left.shift()) await next();
+    for (let next = left.shift(); next !== undefined; next = left.shift()) await run(next);
   };
   await Promise.all(Array.from({ length: WORKERS }, worker));
 }
@@ -62,69 +55,90 @@ function unappliedPatches(mutants) {
 }
 
 /**
- * Runs every killer against its mutant.
+ * Runs each killer of a mutant.
  *
- * @param {readonly Mutant[]} mutants
+ * @param {Mutant} mutant
  * @param {() => string} newFolder
- * @param {boolean} isVerbose whether to print each result instead of the progress
+ * @returns {Promise<Kill[]>}
  */
-async function killAll(mutants, newFolder, isVerbose) {
-  /** @type {Kill[]} */
+async function runKillers(mutant, newFolder) {
   const kills = [];
-  const pairs = mutants.flatMap((mutant) => mutant.killers.map((killer) => ({ mutant, killer })));
-  await inParallel(
-    pairs.map(({ mutant, killer }) => async () => {
-      const key = seedKillersOf([mutant]).find((each) => each.killer === killer)?.key;
-      const outcome =
-        killer.kind === 'seeds'
-          ? await runSeeds(mutant.patches, { ...killer, seeds: seedsFor(key ?? '', killer.max) }, newFolder())
-          : await runTest(mutant.patches, killer);
-      const kill = { mutant, killer, key, ...outcome };
-      kills.push(kill);
-      if (isVerbose) console.log(killRow(kill));
-      else if (kills.length % PROGRESS_INTERVAL === 0) console.log(`${kills.length} of ${pairs.length} checks`);
-    }),
-  );
+  for (const killer of mutant.killers) {
+    const key = seedKillersOf([mutant]).find((each) => each.killer === killer)?.key;
+    const outcome =
+      killer.kind === 'seeds'
+        ? await runSeeds(mutant.patches, { ...killer, seeds: seedsFor(key ?? '', killer.max) }, newFolder())
+        : await runTest(mutant.patches, killer);
+    kills.push({ mutant, killer, key, ...outcome });
+  }
   return kills;
 }
 
 /**
- * Checks the runner itself, and that the same tests and seeds pass on the unpatched sources. Returns the problems.
+ * Groups the mutants by their spec file. One worker runs a group, so that no other worker waits for the file's baseline.
  *
- * @param {readonly Kill[]} kills
- * @param {() => string} newFolder
+ * @param {readonly Mutant[]} mutants
  */
-async function checkBaseline(kills, newFolder) {
-  /** @type {string[]} */
-  const faults = [];
-  const tests = kills.map(({ killer }) => killer).filter((killer) => killer.kind === 'test');
-  const files = [...new Set(tests.map(({ file }) => file))];
-  const testBaselines = Array.from({ length: Math.ceil(files.length / BASELINE_FILES) }, (_, group) => async () => {
-    const some = tests.filter(({ file }) => Math.floor(files.indexOf(file) / BASELINE_FILES) === group);
-    for (const text of await failuresWithoutMutant(some)) faults.push(`without any mutant: ${text}`);
-  });
-  const harness = async () => {
-    faults.push(...(await selfCheck(newFolder)));
-  };
-  const seedBaselines = seedsUsed(kills).map(({ options, seeds }) => async () => {
-    const outcome = await runSeeds([], { options: JSON.parse(options), seeds, rules: 'any' }, newFolder());
-    if (outcome.verdict !== 'survived')
-      faults.push(`without any mutant: options ${options}, seed ${outcome.seed}: ${outcome.reason}`);
-  });
-  await inParallel([...testBaselines, harness, ...seedBaselines]);
-  return faults;
+function bySpecFile(mutants) {
+  /** @type {Map<string, Mutant[]>} */
+  const groups = new Map();
+  for (const mutant of mutants) {
+    const key = mutant.killers.find((killer) => killer.kind === 'test')?.file ?? mutant.name;
+    groups.set(key, [...(groups.get(key) ?? []), mutant]);
+  }
+  return [...groups.values()];
 }
 
-/** Returns the seeds that killed a mutant, grouped by simulator options. @param {readonly Kill[]} kills */
-function seedsUsed(kills) {
-  /** @type {Map<string, Set<number>>} */
-  const used = new Map();
-  for (const { killer, verdict, seed } of kills) {
-    if (killer.kind !== 'seeds' || verdict !== 'killed' || seed === undefined) continue;
-    const options = JSON.stringify(killer.options);
-    used.set(options, (used.get(options) ?? new Set()).add(seed));
-  }
-  return [...used].map(([options, seeds]) => ({ options, seeds: [...seeds] }));
+/**
+ * Runs the mutants. A mutant passes if each of its killers kills it, and passes without it.
+ *
+ * @param {readonly Mutant[]} mutants
+ * @param {object} options
+ * @param {() => string} options.newFolder
+ * @param {boolean} options.isVerbose whether to print each result instead of the progress
+ * @param {boolean} options.hasBaseline whether to check the runner itself, and the killers without their mutants
+ */
+async function runMutants(mutants, { newFolder, isVerbose, hasBaseline }) {
+  const result = { kills: /** @type {Kill[]} */ ([]), failures: new Set(/** @type {string[]} */ ([])), passed: 0 };
+  const check = async (/** @type {() => Promise<string | undefined>} */ selfCheck) => {
+    const failure = await selfCheck();
+    if (failure !== undefined) result.failures.add(failure);
+  };
+  if (hasBaseline) await inParallel(selfChecks(newFolder), check);
+  if (result.failures.size > 0) return result;
+
+  const baseline = hasBaseline ? new Baseline(mutants, newFolder()) : undefined;
+  const failureOf = async (/** @type {Kill} */ kill) => {
+    if (kill.verdict !== 'killed') return failureText(kill);
+    const failure = await baseline?.failureOf(kill);
+    return failure && `without any mutant: ${failure}`;
+  };
+  let finished = 0;
+  await inParallel(bySpecFile(mutants), async (group) => {
+    for (const mutant of group) {
+      const startedMs = performance.now();
+      const kills = await runKillers(mutant, newFolder);
+      result.kills.push(...kills);
+      let hasPassed = true;
+      for (const kill of kills) {
+        const failure = await failureOf(kill);
+        if (failure !== undefined) result.failures.add(failure);
+        hasPassed &&= failure === undefined;
+      }
+      if (hasPassed) result.passed++;
+      if (hasPassed && hasBaseline) recordPass(mutant, performance.now() - startedMs);
+      if (isVerbose) console.log(kills.map(killRow).join('\n'));
+      else if (++finished % PROGRESS_INTERVAL === 0) console.log(`${finished} of ${mutants.length} mutants`);
+    }
+  });
+  return result;
+}
+
+/** Appends a line to the file TEST_PROGRESS, so that an interrupted run can continue. @param {Mutant} mutant @param {number} wallMs */
+function recordPass({ name }, wallMs) {
+  const file = process.env['TEST_PROGRESS'];
+  if (file)
+    appendFileSync(file, `${JSON.stringify({ name: `mutant ${name}`, wallMs: Math.round(wallMs), cpuMs: 0 })}\n`);
 }
 
 /** Saves the seed that killed each mutant. @param {readonly Kill[]} kills */
@@ -135,28 +149,31 @@ function learn(kills) {
   writeFileSync(resolve(ROOT, KNOWN_SEEDS), `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
 }
 
-/** Returns a message for each mutant that the gate's stored schedule no longer detects. @param {readonly Kill[]} kills */
+/** Returns a warning for each mutant that only another seed than its stored one has killed. @param {readonly Kill[]} kills */
 const outdatedSeeds = (kills) =>
   kills
     .filter(({ key, verdict, seed }) => verdict === 'killed' && key && seed !== knownSeeds[key])
-    .map(({ mutant }) => `a stored seed is out of date: run \`node tools/mutants/main.mjs --learn ${mutant.name}\``);
+    .map(
+      ({ mutant }) =>
+        `warning: a stored seed is out of date: run \`node tools/mutants/main.mjs --learn ${mutant.name}\``,
+    );
 
-/** @param {readonly string[]} names @param {{ readonly recent?: boolean, readonly shard?: string }} options */
-function select(names, { recent, shard = '1/1' }) {
+/** @param {readonly string[]} names @param {{ readonly recent?: boolean }} options */
+function select(names, { recent }) {
   const unknown = names.filter((name) => !MUTANTS.some((mutant) => mutant.name === name));
   if (unknown.length > 0) throw new Error(`no mutant is called ${unknown.join(', ')}`);
   if (names.length > 0) return MUTANTS.filter(({ name }) => names.includes(name));
-  return recent ? sampleOf(MUTANTS, recentFiles(ROOT)) : shardOf(MUTANTS, shard);
+  return recent ? sampleOf(MUTANTS, recentFiles(ROOT)) : MUTANTS;
 }
 
 /**
- * `node main.mjs [--learn] [--recent | --shard K/N | NAME...]` runs all mutants, those of recently changed files, a
- * part, or the named ones. `--list` prints the rule that each mutant breaks.
+ * `node main.mjs [--learn] [--recent | NAME...]` runs all mutants, those of recently changed files, or
+ * the named ones. `--list` prints the rule that each mutant breaks.
  */
 async function main() {
   const flag = /** @type {const} */ ({ type: 'boolean' });
   const { values: options, positionals: names } = parseArgs({
-    options: { list: flag, learn: flag, recent: flag, shard: { type: 'string' } },
+    options: { list: flag, learn: flag, recent: flag },
     allowPositionals: true,
   });
   const chosen = select(names, options);
@@ -169,24 +186,19 @@ async function main() {
   const report = process.env['TEST_REPORT'];
   const unfit = unappliedPatches(chosen);
   const base = mkdtempSync(join(tmpdir(), 'concordat-mutants-'));
-  const newFolder = folders(base);
+  const newFolder = () => mkdtempSync(join(base, 'bundle-'));
   try {
     const fit = chosen.filter(({ name }) => !unfit.some((text) => text.startsWith(`${name}: `)));
-    const kills = await killAll(fit, newFolder, report === undefined);
-    if (options.learn) learn(kills);
-    const alive = kills.filter(({ verdict }) => verdict !== 'killed');
-    const failures = [
-      ...unfit.map((text) => `MUTANT DOES NOT FIT ${text}`),
-      ...alive.map(failureText),
-      // The gate runs its own tests without any mutant, and leaves these checks to the full run.
-      ...(options.recent ? [] : [...outdatedSeeds(kills), ...(await checkBaseline(kills, newFolder))]),
-    ];
-    const passed = fit.length - new Set(alive.map(({ mutant }) => mutant)).size;
-    console.log([...failures, `${passed} of ${chosen.length} mutants killed`].join('\n'));
+    // The gate runs its own tests without any mutant.
+    const run = await runMutants(fit, { newFolder, isVerbose: report === undefined, hasBaseline: !options.recent });
+    if (options.learn) learn(run.kills);
+    const { passed } = run;
+    const failures = [...unfit.map((text) => `MUTANT DOES NOT FIT ${text}`), ...run.failures];
+    console.log([...outdatedSeeds(run.kills), ...failures, `${passed} of ${chosen.length} mutants killed`].join('\n'));
     if (report !== undefined) writeFileSync(report, JSON.stringify({ passed, failed: failures.length, failures }));
     process.exitCode = failures.length > 0 ? 1 : 0;
   } finally {
-    endJest();
+    endWorkers();
     rmSync(base, { recursive: true, force: true });
   }
 }

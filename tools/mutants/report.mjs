@@ -1,3 +1,5 @@
+import { basename } from 'node:path';
+
 /** @import { Kill, Killer } from './types' */
 
 const NAME_WIDTH = 34;
@@ -9,7 +11,8 @@ const cut = (text, width) => (text.length > width ? `${text.slice(0, width - 1)}
 
 /** Returns a short description of a killer. @param {Killer} killer */
 function killerText(killer) {
-  if (killer.kind === 'test') return `${killer.file.split('/').at(-1)}: ${killer.title}`;
+  if (killer.kind === 'test')
+    return [basename(killer.file), ...(killer.title === undefined ? [] : [killer.title])].join(': ');
   return `seeds of ${JSON.stringify(killer.options)}`;
 }
 

@@ -45,15 +45,3 @@ export function sampleOf(mutants, recent) {
   };
   return [...mutants].sort((a, b) => ageOf(a) - ageOf(b)).slice(0, SAMPLE_SIZE);
 }
-
-/**
- * Returns the Kth of N disjoint parts of the mutants.
- *
- * @param {readonly Mutant[]} mutants
- * @param {string} shard `K/N`
- */
-export function shardOf(mutants, shard) {
-  const [, part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
-  if (part < 1 || part > parts) throw new Error(`--shard is ${shard}, but must be K/N with K from 1 to N`);
-  return mutants.filter((_, index) => index % parts === part - 1);
-}

@@ -2,32 +2,14 @@ import { runSeeds, runTest } from './killers.mjs';
 
 /** @import { Outcome, Patch, TestKiller } from './types' */
 
-const FILE = 'libs/core/consensus/src/pbft/agreement.ts';
-const FIND = "return reject('future_view',";
+/** @param {string} file @param {string} find @returns {(prefix: string) => readonly Patch[]} */
+const insertion = (file, find) => (prefix) => [{ file, find, replace: `${prefix} ${find}` }];
 
-/** @param {string} replace @returns {readonly Patch[]} */
-const changed = (replace) => [{ file: FILE, find: FIND, replace }];
+const inAgreement = insertion('libs/core/consensus/src/pbft/agreement.ts', "return reject('future_view',");
+const inQuorum = insertion('libs/core/protocol/src/epochs/quorum.ts', 'return Math.floor((n + f) / 2) + 1;');
 
-/** A test that still passes with the harmless patch below. @type {TestKiller} */
-const PASSING_TEST = {
-  kind: 'test',
-  file: 'libs/core/consensus/src/pbft/agreement.spec.ts',
-  title: 'persists the proposed batch before sending PREPARE',
-};
-
-/**
- * Patches that do not break any protocol rule, each with the verdict that the runner must give. The runner must not
- * report any of them as killed.
- */
-const CASES = [
-  { name: 'a patch that changes nothing', verdict: 'survived', replace: `${FIND} /* as it is */` },
-  { name: 'a source that does not parse', verdict: 'broken', replace: `return return ${FIND}` },
-  { name: 'a call to an undefined function', verdict: 'broken', replace: `return unknownToAll('future_view',` },
-];
-const BY_TEST = [
-  { name: 'a patch that changes nothing, by a test', verdict: 'survived', replace: `${FIND} /* as it is */` },
-  { name: 'a source that does not parse, by a test', verdict: 'broken', replace: `return return ${FIND}` },
-];
+/** @type {TestKiller} */
+const SPEC = { kind: 'test', file: 'libs/core/protocol/src/epochs/quorum.spec.ts' };
 
 /**
  * Simulator runs in which members receive messages for views that they have not entered yet. These runs execute the
@@ -40,22 +22,30 @@ const SEEDS = {
 };
 
 /**
- * Tests the mutant runner itself. Returns a list of problems, which is empty if the runner distinguishes a kill from
- * all other outcomes.
+ * Returns the tests of the mutant runner itself: it must distinguish a kill from all other outcomes. Each test returns
+ * a message if it fails.
  *
  * @param {() => string} newFolder
- * @returns {Promise<string[]>}
+ * @returns {(() => Promise<string | undefined>)[]}
  */
-export async function selfCheck(newFolder) {
-  /** @type {string[]} */
-  const faults = [];
-  const expectVerdict = (/** @type {string} */ name, /** @type {string} */ verdict, /** @type {Outcome} */ outcome) => {
-    if (outcome.verdict !== verdict)
-      faults.push(`the runner reports ${name} as ${outcome.verdict} instead of ${verdict}: ${outcome.reason}`);
-  };
-  for (const { name, verdict, replace } of CASES)
-    expectVerdict(name, verdict, await runSeeds(changed(replace), SEEDS, newFolder()));
-  for (const { name, verdict, replace } of BY_TEST)
-    expectVerdict(name, verdict, await runTest(changed(replace), PASSING_TEST));
-  return faults;
+export function selfChecks(newFolder) {
+  const bySeeds = (/** @type {string} */ prefix) => runSeeds(inAgreement(prefix), SEEDS, newFolder());
+  const byTest = (/** @type {string} */ prefix) => runTest(inQuorum(prefix), SPEC);
+  /** @type {[name: string, verdict: Outcome['verdict'], run: () => Promise<Outcome>][]} */
+  const cases = [
+    ['a patch that changes nothing', 'survived', () => bySeeds('')],
+    ['a source that does not parse', 'broken', () => bySeeds('return')],
+    ['a call to an undefined function', 'broken', () => bySeeds('unknownToAll();')],
+    ['a source that does not parse, in a test', 'broken', () => byTest('return')],
+    ['a title that does not exist', 'broken', () => runTest(inQuorum(''), { ...SPEC, title: 'no such test' })],
+    ['a call to an undefined function, in a test', 'broken', () => byTest('unknownToAll();')],
+    ['a wrong result, in a test', 'killed', () => byTest('if (n > 0) return 0;')],
+    ['a patch that changes nothing, in a test', 'survived', () => byTest('')],
+  ];
+  return cases.map(([name, expected, run]) => async () => {
+    const { verdict, reason } = await run();
+    return verdict === expected
+      ? undefined
+      : `the runner reports ${name} as ${verdict} instead of ${expected}: ${reason}`;
+  });
 }

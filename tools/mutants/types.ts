@@ -20,13 +20,13 @@ export interface SeedKiller {
   readonly rules: readonly string[];
 }
 
-/** A test that must detect a mutant by failing an assertion. */
+/** A spec file that must detect a mutant by failing an assertion. */
 export interface TestKiller {
   readonly kind: 'test';
   /** The spec file's path relative to the repository's root. */
   readonly file: string;
-  /** The title of the test itself, without its describe blocks. */
-  readonly title: string;
+  /** Limits the run of a slow file to one test. It is the title of the test itself, without its describe blocks. */
+  readonly title?: string;
 }
 
 export type Killer = SeedKiller | TestKiller;
@@ -69,21 +69,18 @@ export interface Kill extends Outcome {
   readonly key: string | undefined;
 }
 
-/** The result of one test. */
-export interface TestResult {
-  readonly file: string;
-  readonly title: string;
-  readonly status: string;
-  readonly duration?: number | null;
-  readonly failureMessages: readonly string[];
+/** Simulator runs that end at the first violation of one of `rules`. */
+export interface SeedSearch {
+  readonly options: object;
+  readonly seeds: readonly number[];
+  readonly rules: readonly string[] | 'any';
 }
 
-/** The results of a jest run. If the run itself failed, `fault` gives the reason. */
-export interface TestRun {
-  readonly fault?: string;
-  readonly suites: readonly {
-    readonly file: string;
-    readonly fault?: string;
-    readonly tests: readonly Omit<TestResult, 'file'>[];
-  }[];
+/** The result of one test. */
+export interface TestResult {
+  readonly title: string;
+  readonly status: string;
+  readonly durationMs: number;
+  /** The message of the test's first failure, or an empty string. */
+  readonly failure: string;
 }

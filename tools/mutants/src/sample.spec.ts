@@ -1,4 +1,4 @@
-import { sampleOf, shardOf } from '../sample.mjs';
+import { sampleOf } from '../sample.mjs';
 import type { Mutant } from '../types';
 
 const mutants: readonly Mutant[] = Array.from({ length: 100 }, (_, n) => ({
@@ -6,7 +6,7 @@ const mutants: readonly Mutant[] = Array.from({ length: 100 }, (_, n) => ({
   section: '1',
   rule: 'a rule',
   patches: [{ file: `source-${String(n)}.ts`, find: 'a', replace: 'b' }],
-  killers: [{ kind: 'test', file: `test-${String(n)}.spec.ts`, title: 'a test' }],
+  killers: [{ kind: 'test', file: `test-${String(n)}.spec.ts` }],
 }));
 const sampled = (...changed: string[]): string[] => sampleOf(mutants, changed).map(({ name }) => name);
 
@@ -18,14 +18,5 @@ describe('the selection of mutants', () => {
   it('has the same size whether no file or every file has changed', () => {
     expect(sampled()).toHaveLength(32);
     expect(sampled(...mutants.flatMap(({ patches }) => patches.map(({ file }) => file)))).toHaveLength(32);
-  });
-
-  it('puts each mutant into exactly one shard', () => {
-    const all = ['1/3', '2/3', '3/3'].flatMap((shard) => shardOf(mutants, shard));
-    expect([all.length, new Set(all).size]).toEqual([100, 100]);
-  });
-
-  it.each(['0/2', '3/2', '2'])('rejects the invalid shard %s', (shard) => {
-    expect(() => shardOf(mutants, shard)).toThrow('must be K/N');
   });
 });

@@ -14,18 +14,20 @@ const MACHINE = `${STATE}/shared-state`;
 const TICKETS = `${STATE}/tickets/ticket-handler`;
 const LEDGER = 'modules/shared-state/admitted-clients';
 
+const SLOW_SPECS = ['node/api/control', FREE, ISOLATION];
+
 /**
- * Returns the mutants that one test must detect. The test's title states the rule.
+ * Returns the mutants of one rule. In a slow spec file, the rule is also the title of the test that must detect them.
  *
- * @param {string} spec @param {string} title @param {Record<string, [string, string, string]>} changes
+ * @param {string} spec @param {string} rule @param {Record<string, [string, string, string]>} changes
  */
-const killedBy = (spec, title, changes) =>
+const killedBy = (spec, rule, changes) =>
   Object.entries(changes).map(([name, change]) => ({
     name: `clients-${name}`,
     section: '17',
-    rule: title,
+    rule,
     patches: [patch(...change)],
-    killers: [test(spec, title)],
+    killers: [test(spec, SLOW_SPECS.includes(spec) ? rule : undefined)],
   }));
 
 /** Mutants of the rules for admitted clients and their quotas. */

@@ -76,11 +76,6 @@ export const AGENT_HOSTS = [
     section: '15',
     rule: 'Right-to-left characters are escaped, so that a terminal shows signed text in the order in which it was signed.',
     patches: [patch('tooling/displayed-text', '.replace(RIGHT_TO_LEFT, escaped)', '')],
-    killers: [
-      test(
-        'cli/output/signed-order',
-        'is escaped on a terminal, to prevent visual reordering, if it contains Hebrew letters',
-      ),
-    ],
+    killers: [test('cli/output/signed-order')],
   },
 ];

@@ -30,7 +30,7 @@ export const AGGREGATES = [
       ),
     ],
     killers: [
-      test('protocol/certificates/quorum-signatures', 'is rejected if it lists a wrong signer'),
+      test('protocol/certificates/quorum-signatures'),
       aggregated(300, ['certificate'], { members: 4, f: 1, liars: [{ member: 1, strategy: 'bad-supplier' }] }),
     ],
   },
@@ -45,7 +45,7 @@ export const AGGREGATES = [
         'if (certificateForm.length === 0)',
       ),
     ],
-    killers: [test('protocol/certificates/quorum-signatures', 'cannot be replaced with a signature list')],
+    killers: [test('protocol/certificates/quorum-signatures')],
   },
   {
     name: 'view-not-shared',
@@ -58,7 +58,7 @@ export const AGGREGATES = [
         '.u8(MESSAGE_KINDS[statement.kind])\n    .u64(statement.epoch)\n    .u64(0)\n    .u64(statement.sequence)\n    .digest(statement.digest)',
       ),
     ],
-    killers: [test('protocol/certificates/quorum-signatures', 'is rejected with an altered view')],
+    killers: [test('protocol/certificates/quorum-signatures')],
   },
   {
     name: 'kind-not-shared',
@@ -71,7 +71,7 @@ export const AGGREGATES = [
         '.u8(0)\n    .u64(statement.epoch)',
       ),
     ],
-    killers: [test('protocol/certificates/quorum-signatures', 'is rejected if signed for another phase')],
+    killers: [test('protocol/certificates/quorum-signatures')],
   },
   {
     name: 'shares-trusted',
@@ -80,44 +80,28 @@ export const AGGREGATES = [
     patches: [
       patch('crypto/bls/aggregates', 'const signers = keys.verifyAggregate(message, sum);', 'const signers = [];'),
     ],
-    killers: [
-      test('crypto/bls/aggregates', 'are reported as invalid during aggregation if they are signed by another member'),
-    ],
+    killers: [test('crypto/bls/aggregates')],
   },
   {
     name: 'spoiled-votes-stand',
     section: '0.6',
     rule: 'A vote that was dropped for an invalid signature share is accepted when it arrives again.',
     patches: [patch('member/context', 'forget(vote.sender);', '')],
-    killers: [
-      test(
-        'consensus/attack/shares',
-        'a member counts a resent COMMIT after the BLS signature share of the first copy was corrupted in transit',
-      ),
-      test(
-        'consensus/attack/shares',
-        'a member counts a resent HotStuff vote after the BLS signature share of the first copy was corrupted in transit',
-      ),
-    ],
+    killers: [test('consensus/attack/shares')],
   },
   {
     name: 'liars-add-up',
     section: '0.6',
     rule: 'Shares from a member that once sent an invalid share are verified separately from the others.',
     patches: [patch('member/certifier', 'this.suspects.has(sender)', 'this.suspects.has(-1 as typeof sender)')],
-    killers: [
-      test(
-        'consensus/member/certifier',
-        'verifies a share apart from the others if its sender has sent an invalid share before',
-      ),
-    ],
+    killers: [test('consensus/member/certifier')],
   },
   {
     name: 'bls-key-unproven',
     section: '7',
     rule: 'A new BLS key requires a proof of possession of its secret key.',
     patches: [patch('consensus/membership/change-rules', '!possesses(bls.bls)', 'bls.bls.possession.length === 0')],
-    killers: [test('consensus/membership/bls-keys', 'rejects an invalid BLS proof of possession')],
+    killers: [test('consensus/membership/bls-keys')],
   },
   {
     name: 'bls-key-copied',
@@ -130,25 +114,20 @@ export const AGGREGATES = [
         '',
       ),
     ],
-    killers: [test('consensus/membership/bls-keys', "rejects a join with another member's BLS key")],
+    killers: [test('consensus/membership/bls-keys')],
   },
   {
     name: 'bls-key-kept',
     section: '7',
     rule: 'A member that rotates its signing key must also rotate its BLS key.',
     patches: [patch('consensus/membership/change', '(keepsBlsKey(member, operation)', '(member.weight === 0')],
-    killers: [
-      test('consensus/membership/bls-keys', 'rejects a key rotation without a BLS key'),
-      test('consensus/membership/bls-keys', 'rejects a key rotation that keeps the old BLS key'),
-    ],
+    killers: [test('consensus/membership/bls-keys')],
   },
   {
     name: 'spoiled-votes-unsaid',
     section: '0.6',
     rule: 'A vote with an invalid signature share still counts as evidence if its sender later signs a conflicting vote.',
     patches: [patch('member/context', 'this.signedVotes.onForgotten(vote);', '')],
-    killers: [
-      test('consensus/attack/shares', 'a member reports a double vote even if the first vote had an invalid BLS share'),
-    ],
+    killers: [test('consensus/attack/shares')],
   },
 ];

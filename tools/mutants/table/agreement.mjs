@@ -27,10 +27,7 @@ export const AGREEMENT = [
         liars: [{ member: 0, strategy: 'equivocating-leader' }],
         tolerated: ['certificate'],
       }),
-      test(
-        'protocol/epochs/quorum',
-        'is unsafe when n > 3f + 1, because two quorums may share no honest member (n = 6)',
-      ),
+      test('protocol/epochs/quorum'),
     ],
   },
   {
@@ -59,7 +56,7 @@ export const AGREEMENT = [
         'const weight = signers.size;',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'depend on the weight of the signers, not on their number')],
+    killers: [test('protocol/certificates/certificates')],
   },
   {
     name: 'signers-counted-twice',
@@ -77,7 +74,7 @@ export const AGREEMENT = [
         'const weight = alreadySigned.length + senders.length;',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'are rejected with a duplicate signer')],
+    killers: [test('protocol/certificates/certificates')],
   },
   {
     name: 'votes-counted-not-voters',
@@ -261,12 +258,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A member never votes again on a sequence at or below the stable checkpoint.',
     patches: [patch('pbft/agreement', 'if (sequence <= this.context.stable ||', 'if (sequence < 0 ||')],
-    killers: [
-      test(
-        'consensus/member/checkpoints',
-        'makes a checkpoint stable and advances the watermarks on a quorum of matching CHECKPOINTs',
-      ),
-    ],
+    killers: [test('consensus/member/checkpoints')],
   },
   {
     name: 'two-checkpoints-unpunished',
@@ -279,8 +271,6 @@ export const AGREEMENT = [
         'return undefined;',
       ),
     ],
-    killers: [
-      test('consensus/member/checkpoints', 'accuses a member that sends two different CHECKPOINTs for one sequence'),
-    ],
+    killers: [test('consensus/member/checkpoints')],
   },
 ];

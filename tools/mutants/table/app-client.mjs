@@ -18,7 +18,7 @@ export const APP_CLIENT = [
     name: 'metrics-name-hidden-apps',
     rule: 'Public metrics name no application while a restricted client is admitted.',
     patches: [patch('telemetry/metrics', 'apps.withoutNames(', '(')],
-    killers: [test('telemetry/app-metrics', 'show private names only to a reader')],
+    killers: [test('telemetry/app-metrics')],
   },
   {
     name: 'metrics-confirm-hidden-apps',

@@ -38,6 +38,6 @@ export const APP_COMMANDS = [
     section: '19',
     rule: 'A terminal shows every character of the code that an operator reviews.',
     patches: [patch(CODE_TEXT, 'surroundings.outIsTerminal !== true', 'true')],
-    killers: [test(CODE_TEXT, 'shows an escape sequence on a terminal, and keeps it for a pipe')],
+    killers: [test(CODE_TEXT)],
   },
 ];

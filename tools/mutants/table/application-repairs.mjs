@@ -7,14 +7,14 @@ export const APPLICATION_REPAIRS = [
     section: '19.7',
     rule: 'A rollback deploys only the code that it names.',
     patches: [patch('shared-state/applications/app-rollback', ' || previous.sha256 !== sha256', '')],
-    killers: [test('shared-state/applications/app-rollback', 'fails if it names another code')],
+    killers: [test('shared-state/applications/app-rollback')],
   },
   {
     name: 'app-rollback-ignores-version',
     section: '19.7',
     rule: 'A rollback deploys only the version that it names.',
     patches: [patch('shared-state/applications/app-rollback', 'previous.version !== version || ', '')],
-    killers: [test('shared-state/applications/app-rollback', 'fails if it names another version')],
+    killers: [test('shared-state/applications/app-rollback')],
   },
   {
     name: 'app-rollback-flips-forward',
@@ -27,33 +27,21 @@ export const APPLICATION_REPAIRS = [
         'keepPrevious(apps, record);',
       ),
     ],
-    killers: [
-      test('shared-state/applications/app-rollback', 'cannot be repeated, or bring back the code that it replaced'),
-    ],
+    killers: [test('shared-state/applications/app-rollback')],
   },
   {
     name: 'app-terms-replace-previous-code',
     section: '19.7',
     rule: 'A change of terms keeps the previous code.',
     patches: [patch('shared-state/applications/app-rollback', 'current.sha256 === next.sha256', 'false')],
-    killers: [
-      test(
-        'shared-state/applications/app-rollback',
-        'returns to the code before a change of terms, and keeps the current terms, the data and a pause',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-rollback')],
   },
   {
     name: 'app-rollback-keeps-new-sandbox',
     section: '19.7',
     rule: 'The previous code returns with its sandbox.',
     patches: [patch('shared-state/applications/app-rollback', '{ sandbox: _, ...app }', 'app')],
-    killers: [
-      test(
-        'shared-state/applications/app-rollback',
-        'returns an application of protocol 4 from bad code to its sandbox',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-rollback')],
   },
   {
     name: 'app-previous-code-in-protocol-4',
@@ -62,95 +50,70 @@ export const APPLICATION_REPAIRS = [
     patches: [
       patch('shared-state/applications/app-deployments', 'hasAppRepairs(this.runtime.basis().committee.table)', 'true'),
     ],
-    killers: [
-      test(
-        'shared-state/applications/app-rollback',
-        'returns an application of protocol 4 from bad code to its sandbox',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-rollback')],
   },
   {
     name: 'app-repairs-outlive-removal',
     section: '19.7',
     rule: 'A removal deletes the previous code, the pause and the restore.',
     patches: [patch('shared-state/applications/app-registry', '[this.previous, this.pauses, this.restores]', '[]')],
-    killers: [test('shared-state/applications/app-rollback', 'does not return to the code of a removed application')],
+    killers: [test('shared-state/applications/app-rollback')],
   },
   {
     name: 'app-pause-allows-calls',
     section: '19.8',
     rule: 'A paused application runs no call.',
     patches: [patch('shared-state/applications/app-pauses', "kind === 'calls'", 'false')],
-    killers: [
-      test(
-        'shared-state/applications/app-pauses',
-        'refuses new calls until it ends, but neither queries nor the repetition of a call',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-pauses')],
   },
   {
     name: 'app-lone-pause-ignores-terms',
     section: '19.8',
     rule: 'One operator pauses only if the terms allow it.',
     patches: [patch('shared-state/changes/lone-operators', 'record.lone_pause !== true', 'false')],
-    killers: [test('shared-state/applications/app-pauses', 'needs the threshold unless the terms allow one operator')],
+    killers: [test('shared-state/applications/app-pauses')],
   },
   {
     name: 'app-lone-pause-repeats',
     section: '19.8',
     rule: 'One operator cannot pause again after each resume.',
     patches: [patch('shared-state/changes/lone-operators', 'minutes > 0', 'false')],
-    killers: [
-      test(
-        'shared-state/applications/app-pauses',
-        'cannot be repeated by the same operator for a day after it was resumed',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-pauses')],
   },
   {
     name: 'app-lone-resume',
     section: '19.8',
     rule: 'Resuming needs the threshold.',
     patches: [patch('shared-state/changes/lone-operators', ' && this.apps.pauses.get(request.app) === undefined', '')],
-    killers: [test('shared-state/applications/app-pauses', 'needs the threshold')],
+    killers: [test('shared-state/applications/app-pauses')],
   },
   {
     name: 'app-old-approval-resumes',
     section: '19.8',
     rule: 'An approval ends only a pause that its signer has seen.',
     patches: [patch('shared-state/changes/effects', 'pause.revision > revision', 'false')],
-    killers: [test('shared-state/applications/app-pauses', 'is not ended by approvals from before it began')],
+    killers: [test('shared-state/applications/app-pauses')],
   },
   {
     name: 'app-approvals-outlive-removal',
     section: '19.8',
     rule: 'A removal cancels the approvals of repairs.',
     patches: [patch('shared-state/changes/effects', 'this.targets.canRepairApps()', 'false')],
-    killers: [test('shared-state/applications/app-pauses', 'loses its approvals when the application is removed')],
+    killers: [test('shared-state/applications/app-pauses')],
   },
   {
     name: 'app-runs-during-restore',
     section: '19.9',
     rule: 'No function sees partly restored data.',
     patches: [patch('shared-state/applications/app-pauses', 'apps.isRestoring(app)', 'false')],
-    killers: [
-      test(
-        'shared-state/applications/app-restore',
-        'runs no function before its last page, also after a deployment and in a successor',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-successor-forgets-restore',
     section: '19.9',
     rule: 'A successor inherits an unfinished restore.',
     patches: [patch('shared-state/successor-state', ', SPACES.applicationRestore', '')],
-    killers: [
-      test(
-        'shared-state/applications/app-restore',
-        'runs no function before its last page, also after a deployment and in a successor',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-accepts-any-page',
@@ -163,59 +126,49 @@ export const APPLICATION_REPAIRS = [
         'restore === undefined',
       ),
     ],
-    killers: [test('shared-state/applications/app-restore', 'accepts only the next page of the approved data')],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-pages-are-unchained',
     section: '19.9',
     rule: "A page's digest covers the later pages.",
     patches: [patch('shared-state/applications/restore-pages', '${next}', '')],
-    killers: [test('shared-state/applications/app-restore', 'accepts only the next page of the approved data')],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-keeps-other-keys',
     section: '19.9',
     rule: 'A restore deletes all other keys.',
     patches: [patch('shared-state/applications/app-restore', 'others.length < BOUNDS.keysAtOnce', 'true')],
-    killers: [
-      test(
-        'shared-state/applications/app-restore',
-        'deletes at most 1,000 keys in one request, and all of them in the end',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-exceeds-quota',
     section: '19.9',
     rule: 'Restored data fits into the quota.',
     patches: [patch('shared-state/applications/app-restore', 'bytes > max', 'false')],
-    killers: [test('shared-state/applications/app-restore', 'begins only if the data fits into the limit quota_bytes')],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-exceeds-approved-size',
     section: '19.9',
     rule: 'Restored data has the approved size.',
     patches: [patch('shared-state/applications/app-restore', 'return hasApprovedSize', 'return true')],
-    killers: [test('shared-state/applications/app-restore', 'refuses a page with more bytes than approved')],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-writes-invalid-values',
     section: '19.9',
     rule: 'Restored values are JSON.',
     patches: [patch('shared-state/applications/app-restore', ' || !entries.every(isAppEntry)', '')],
-    killers: [test('shared-state/applications/app-restore', 'refuses a page with a value that is not JSON')],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-reveals-digest',
     section: '19.9',
     rule: 'A restricted client cannot test guesses of the data.',
     patches: [patch('shared-state/applications/app-registry', '!isRestricted &&', 'true &&')],
-    killers: [
-      test(
-        'shared-state/applications/app-restore',
-        'tells a restricted client that the data is partial, but no digest',
-      ),
-    ],
+    killers: [test('shared-state/applications/app-restore')],
   },
   {
     name: 'app-restore-repeats-by-mistake',

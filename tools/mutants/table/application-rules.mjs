@@ -194,8 +194,6 @@ export const APPLICATION_RULES = [
     section: '19.5',
     rule: "A call's store operations are limited.",
     patches: [patch('shared-state/applications/call-store', 'amount > max', 'false')],
-    killers: [
-      test('shared-state/applications/call-store', 'enforces the limit store_operations after 4096 operations'),
-    ],
+    killers: [test('shared-state/applications/call-store')],
   },
 ];

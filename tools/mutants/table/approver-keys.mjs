@@ -46,13 +46,13 @@ const OF_COMMANDS = [
     'tiers-unwarned',
     'The warning about one origin covers tiers.',
     ['cli/ticket/key-warnings', '(policy.tiers ?? [])', '[]'],
-    test('cli/ticket/key-warnings', 'the warning about one origin accounts for a tier'),
+    test('cli/ticket/key-warnings'),
   ],
   [
     'party-unwarned',
     'A second origin does not hide that one party serves both.',
     ['cli/ticket/key-warnings', '[...origins, ...parties]', 'origins'],
-    test('cli/ticket/key-warnings', 'the warning about one origin accounts for two origins of one party'),
+    test('cli/ticket/key-warnings'),
   ],
 ];
 

@@ -20,14 +20,14 @@ export const AUDIT_LOG = [
         'return range.end < later.size',
       ),
     ],
-    killers: [test('modules/log-heads/log-heads', 'fails for a log whose history was rewritten')],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'head-witnessed-twice',
     section: '12',
     rule: 'Members do not witness a log head that adds no entry.',
     patches: [patch('modules/log-heads/log-heads', 'if (last?.size === head.value.size)', 'if (last?.size === 0)')],
-    killers: [test('modules/log-heads/log-heads', 'fails for the same head again')],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'head-unsigned',
@@ -40,50 +40,35 @@ export const AUDIT_LOG = [
         'head.signature !== basis',
       ),
     ],
-    killers: [test('modules/log-heads/log-heads', 'fails for a head that its logger did not sign')],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'anybody-has-a-log',
     section: '12',
     rule: "A logger requires an operator's appointment.",
     patches: [patch('audit-log/head', 'validateAppointment(appointment, basis, timeMs)', 'undefined')],
-    killers: [test('modules/log-heads/log-heads', 'fails for a logger that no operator appointed')],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'clients-hand-in-heads',
     section: '12',
     rule: 'Only gateways may submit log heads.',
     patches: [patch('modules/log-heads/log-heads', "if (signer.kind !== 'gateway')", 'if (signer.kind === undefined)')],
-    killers: [
-      test(
-        'modules/log-heads/log-heads',
-        'accepts a root submitted through a member, but not one submitted directly by a client',
-      ),
-    ],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'logs-without-end',
     section: '12',
     rule: 'Members store the heads of a bounded number of logs.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.size >= LOGS_MAX', 'this.byLog.size < 0')],
-    killers: [
-      test(
-        'modules/log-heads/log-heads',
-        'rejects an additional log when it is full, but still accepts new roots for registered logs',
-      ),
-    ],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'heads-not-in-the-state',
     section: '12',
     rule: 'Witnessed heads are part of the replicated state.',
     patches: [patch('modules/log-heads/module', 'heads.write(writer)', 'undefined')],
-    killers: [
-      test(
-        'modules/log-heads/log-heads',
-        'the recorded Merkle roots of audit logs are listed in a deterministic order and survive a restore of the state machine',
-      ),
-    ],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'entries-unchained',
@@ -109,19 +94,14 @@ export const AUDIT_LOG = [
     section: '12',
     rule: 'After a power loss, only entries that were not yet durable may be missing.',
     patches: [patch('storage/audit-log/log-segment', 'durable > chain.size', 'durable < 0')],
-    killers: [test('storage/audit-log/audit-log-files', 'detects tampering with an entry of a later file')],
+    killers: [test('storage/audit-log/audit-log-files')],
   },
   {
     name: 'drops-what-nobody-witnessed',
     section: '12',
     rule: 'Log entries are not pruned until members have witnessed a head that covers them.',
     patches: [patch('storage/audit-log/audit-log-files', '|| segment.end > witnessed', '')],
-    killers: [
-      test(
-        'storage/audit-log/audit-log-files',
-        'removes only entries that the cluster has confirmed, and only if they are old or the log is too large',
-      ),
-    ],
+    killers: [test('storage/audit-log/audit-log-files')],
   },
   {
     name: 'tickets-pruned-as-routine',
@@ -149,19 +129,14 @@ export const AUDIT_LOG = [
     section: '12',
     rule: 'An altered log file is not pruned.',
     patches: [patch('storage/audit-log/audit-log-files', 'if (altered !== undefined) throw altered;', '')],
-    killers: [test('storage/audit-log/audit-log-files', 'refuses to delete a file that was altered')],
+    killers: [test('storage/audit-log/audit-log-files')],
   },
   {
     name: 'early-head-forgotten',
     section: '12',
     rule: 'A verifier compares known heads before it frees their hashes.',
     patches: [patch('audit-log/verify', 'if (mismatch !== undefined) return mismatch;', '')],
-    killers: [
-      test(
-        'cli/log/check-log',
-        'verification of a long log compares an early head, although it keeps only the newest hashes',
-      ),
-    ],
+    killers: [test('cli/log/check-log')],
   },
   {
     name: 'import-before-verdict',
@@ -191,28 +166,21 @@ export const AUDIT_LOG = [
     section: '12',
     rule: "An archived entry's proof must lead to the root of a pruning receipt.",
     patches: [patch('audit-log/receipt', 'value.size === kept.size && value.root === kept.root', 'value.size > 0')],
-    killers: [
-      test('client/protection/verify-log', 'is invalid if one of them is proven for a root that no receipt has'),
-    ],
+    killers: [test('client/protection/verify-log')],
   },
   {
     name: 'operator-request-unproven',
     section: '12',
     rule: "An operator's request is logged only with a proof that it was ordered.",
     patches: [patch('client/decisions/operator-envelopes', 'must(isInBatch,', 'must(true,')],
-    killers: [
-      test(
-        'memory-logger/feeds/decision-feed',
-        'does not enter the audit log if its envelope is not part of its batch',
-      ),
-    ],
+    killers: [test('memory-logger/feeds/decision-feed')],
   },
   {
     name: 'any-request-logged-as-operators',
     section: '12',
     rule: "Only an operator's request is logged as a change.",
     patches: [patch('client/decisions/operator-envelopes', ' && caller.isOperator', '')],
-    killers: [test('memory-logger/feeds/decision-feed', 'enters the audit log only if an operator sent it')],
+    killers: [test('memory-logger/feeds/decision-feed')],
   },
   {
     name: 'deployment-not-audited',
@@ -225,7 +193,7 @@ export const AUDIT_LOG = [
         "'refuse',\n    audited: 'no'",
       ),
     ],
-    killers: [test('memory-logger/feeds/decision-feed', 'enters the audit log only if an operator sent it')],
+    killers: [test('memory-logger/feeds/decision-feed')],
   },
   {
     name: 'decisions-hidden-as-heads',
@@ -238,23 +206,13 @@ export const AUDIT_LOG = [
         'must(envelopes.length > 0,',
       ),
     ],
-    killers: [
-      test(
-        'client/decisions/batch-certificate',
-        "a batch's commit certificate is rejected if its list of audit log Merkle roots contains any other kind of request",
-      ),
-    ],
+    killers: [test('client/decisions/batch-certificate')],
   },
   {
     name: 'one-member-makes-a-gap',
     section: '12',
     rule: 'A logger records a decision as lost only if all members report the loss, or all but f after a timeout.',
     patches: [patch('memory-logger/feeds/decision-feed', 'if (oldest.length < needed)', 'if (oldest.length === 0)')],
-    killers: [
-      test(
-        'memory-logger/feeds/decision-feed',
-        'the audit logger does not record decisions as lost if only one member claims that they are pruned',
-      ),
-    ],
+    killers: [test('memory-logger/feeds/decision-feed')],
   },
 ];

@@ -19,40 +19,35 @@ export const AUDIT_TICKETS = [
         "audited: 'no',\n    inChangeSince: 4,\n    checkInChange: 'cheap',\n    unmetered",
       ),
     ],
-    killers: [test('shared-state/access-history', 'the history records every audited operation once, with its caller')],
+    killers: [test('shared-state/access-history')],
   },
   {
     name: 'access-history-before-upgrade',
     section: '12',
     rule: 'The history has audited requests only from protocol 5 on.',
     patches: [patch('shared-state/access-history', ' || !hasAccessHistory(committee.table)', '')],
-    killers: [test('shared-state/access-history', 'the history records audited requests only from protocol 5 on')],
+    killers: [test('shared-state/access-history')],
   },
   {
     name: 'access-skipped-at-upgrade',
     section: '12',
     rule: 'The logger misses no audited request at an upgrade.',
     patches: [patch('memory-logger/feeds/ticket-feed', 'pages !== this.currentPages', 'false')],
-    killers: [
-      test(
-        'memory-logger/feeds/ticket-feed',
-        'the audit logger logs an admission that directly follows an upgrade to protocol 5',
-      ),
-    ],
+    killers: [test('memory-logger/feeds/ticket-feed')],
   },
   {
     name: 'deleted-start-signed',
     section: '12',
     rule: 'Members sign only the final state of a deleted ticket.',
     patches: [patch('node/api/deleted-ticket', ' && isFinal(ticket.state)', '')],
-    killers: [test('node/api/deleted-ticket', 'a member does not sign the start of a deleted ticket')],
+    killers: [test('node/api/deleted-ticket')],
   },
   {
     name: 'deleted-ticket-unscoped',
     section: '12',
     rule: "A deleted ticket stays outside a restricted client's scope.",
     patches: [patch('node/api/deleted-ticket', 'readerField(reader)', 'readerField(undefined)')],
-    killers: [test('node/api/deleted-ticket', 'a restricted client does not get the deleted ticket of another client')],
+    killers: [test('node/api/deleted-ticket')],
   },
   {
     name: 'list-page-unsigned',
@@ -132,26 +127,20 @@ export const AUDIT_TICKETS = [
     section: '12',
     rule: 'A full archive drops tickets with votes last.',
     patches: [patch('storage/audit-log/archive-catalog', ' voted: 8', ' voted: 6')],
-    killers: [
-      test('memory-logger/log/pruner', 'tickets without a vote do not displace an approved ticket from a full archive'),
-    ],
+    killers: [test('memory-logger/log/pruner')],
   },
   {
     name: 'wrong-date-deletes-tickets',
     section: '12',
     rule: 'A wrong date does not delete finished tickets.',
     patches: [patch('memory-logger/log/pruner', 'await this.clock.follow(now)', 'now')],
-    killers: [
-      test('memory-logger/log/pruner', 'a date that is years ahead on all machines deletes no finished ticket'),
-    ],
+    killers: [test('memory-logger/log/pruner')],
   },
   {
     name: 'list-ignores-witnesses',
     section: '12',
     rule: 'A list is from the log that the members witnessed.',
     patches: [patch('cli/log/tickets/ticket-list', 'must(isConsistent,', 'must(true,')],
-    killers: [
-      test('cli/log/tickets/ticket-list', 'a list is valid only if its log is consistent with the witnessed head'),
-    ],
+    killers: [test('cli/log/tickets/ticket-list')],
   },
 ];

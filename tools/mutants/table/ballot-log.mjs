@@ -2,7 +2,6 @@ import { epochSeeds, patch, seeds, test } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
-const state = (/** @type {string} */ title) => test('modules/ballots/ballots', title);
 /** Simulator options that make every simulated run include ballots. */
 const ASKING = { ballots: { questions: 3, voters: 3, openMs: 200 } };
 
@@ -18,14 +17,14 @@ export const BALLOT_LOG = [
     section: '9',
     rule: "Only a voter's first vote counts.",
     patches: [patch('modules/ballots/ballots', 'if (ballot.hasVoted(cast.voter))', 'if (cast.voter < 0)')],
-    killers: [seeds(40, ['ballots'], ASKING), state('is rejected if the voter has already voted')],
+    killers: [seeds(40, ['ballots'], ASKING), test('modules/ballots/ballots')],
   },
   {
     name: 'votes-after-the-end',
     section: '9',
     rule: 'A vote that is cast after the ballot has closed does not count.',
     patches: [patch('modules/ballots/ballots', "return stage === 'open' ?", "return stage !== 'tallied' ?")],
-    killers: [seeds(40, ['ballots'], ASKING), state('is rejected after the deadline')],
+    killers: [seeds(40, ['ballots'], ASKING), test('modules/ballots/ballots')],
   },
   {
     name: 'vote-unsigned',
@@ -38,11 +37,7 @@ export const BALLOT_LOG = [
         'if (signed === false || cast.signature.length === 0)',
       ),
     ],
-    killers: [
-      seeds(40, ['ballots'], ASKING),
-      state('is rejected if another voter signed it'),
-      state('is rejected if it was signed for another ballot'),
-    ],
+    killers: [seeds(40, ['ballots'], ASKING), test('modules/ballots/ballots')],
   },
   {
     name: 'votes-of-strangers',
@@ -55,7 +50,7 @@ export const BALLOT_LOG = [
         'const voter = voters[cast.voter % voters.length];',
       ),
     ],
-    killers: [seeds(40, ['ballots'], ASKING), state('is rejected from an unknown voter')],
+    killers: [seeds(40, ['ballots'], ASKING), test('modules/ballots/ballots')],
   },
   {
     name: 'tally-unsigned',
@@ -68,7 +63,7 @@ export const BALLOT_LOG = [
         'if (!verify(key, ballotRecordBytes({ swarmId, tableHash: committee.hash }, record), signature) && key.length === 0)',
       ),
     ],
-    killers: [state('is rejected if another member signed it')],
+    killers: [test('modules/ballots/ballots')],
   },
   {
     name: 'tally-of-another-record',
@@ -77,7 +72,7 @@ export const BALLOT_LOG = [
     patches: [
       patch('modules/ballots/ballots', 'if (record !== ballot.recordDigest(hash))', 'if (record.length === 0)'),
     ],
-    killers: [seeds(60, ['ballots'], ASKING), state('is rejected if it does not match the votes that were cast')],
+    killers: [seeds(60, ['ballots'], ASKING), test('modules/ballots/ballots')],
   },
   {
     name: 'tallied-by-few',
@@ -98,14 +93,14 @@ export const BALLOT_LOG = [
     section: '9',
     rule: 'A secret ballot is complete only after f + 1 honest members have supplied their decryption shares.',
     patches: [patch('modules/ballots/ballots', 'contributed > 2 * this.keys', 'contributed > 0 * this.keys')],
-    killers: [state('lets newly added members sign the tally, but not help to decrypt it')],
+    killers: [test('modules/ballots/ballots')],
   },
   {
     name: 'record-of-two-epochs',
     section: '9',
     rule: 'The signatures of a ballot record must come from one epoch, so members sign again in the next epoch.',
     patches: [patch('modules/ballots/ballots', 'if (!ballot.isTallied) ballot.passOn(committee.epoch);', '')],
-    killers: [epochSeeds(60, ['ballots'], ASKING), state('requires members to sign an unfinished tally again')],
+    killers: [epochSeeds(60, ['ballots'], ASKING), test('modules/ballots/ballots')],
   },
   {
     name: 'decrypts-open-ballots',
@@ -153,20 +148,14 @@ export const BALLOT_LOG = [
     section: '9',
     rule: 'A ballot id is never reused, because votes for the first ballot would be valid in the second.',
     patches: [patch('modules/ballots/ballots', "return signer.kind === 'gateway'", 'return value.length > 0')],
-    killers: [
-      state('can be created only by a request that a member signs, not directly by a client'),
-      test(
-        'modules/ballots/module',
-        'a request to open a poll does not open a second poll when it is replayed two days later',
-      ),
-    ],
+    killers: [test('modules/ballots/ballots'), test('modules/ballots/module')],
   },
   {
     name: 'ballots-of-one-gateway',
     section: '9',
     rule: 'One gateway cannot use up the capacity for open ballots.',
     patches: [patch('modules/ballots/ballots', 'if (own.length >= freeSlots)', 'if (freeSlots <= 0)')],
-    killers: [state('let each member fill only half of the slots for open polls that other members are not using')],
+    killers: [test('modules/ballots/ballots')],
   },
   {
     name: 'results-of-others-forgotten',
@@ -179,13 +168,13 @@ export const BALLOT_LOG = [
         'over.find((ballot) => held.has(creatorOf(ballot)))',
       ),
     ],
-    killers: [state("evict only a member's own finished polls when that member exceeds the allowed number of ballots")],
+    killers: [test('modules/ballots/ballots')],
   },
   {
     name: 'ballots-unbounded',
     section: '9',
     rule: 'The size of the ballots in the state is bounded.',
     patches: [patch('modules/ballots/ballots', 'if (bytes > bytesMax)', 'if (bytes < 0)')],
-    killers: [state('reject a ballot whose votes could exceed the size limit')],
+    killers: [test('modules/ballots/ballots')],
   },
 ];

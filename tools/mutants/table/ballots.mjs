@@ -2,9 +2,6 @@ import { patch, test } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
-const choice = (/** @type {string} */ title) => test('ballots/attack/forged-choices', title);
-const vote = (/** @type {string} */ title) => test('ballots/attack/copied-votes', title);
-const parts = (/** @type {string} */ title) => test('ballots/attack/forged-parts', title);
 const record = (/** @type {string} */ title) => test('client/ballots/verify-ballot', title);
 
 /**
@@ -24,10 +21,7 @@ export const BALLOTS = [
         'group.encode(key), head.subarray(2 + 64 * (head[1] ?? 0)));',
       ),
     ],
-    killers: [
-      choice('rejects a proof whose challenge hash omits the ciphertexts'),
-      choice("rejects a re-randomised copy of another voter's vote"),
-    ],
+    killers: [test('ballots/attack/forged-choices')],
   },
   {
     name: 'commitments-not-hashed',
@@ -40,18 +34,14 @@ export const BALLOTS = [
         'group.encode(key), head.subarray(0, 2 + 64 * (head[1] ?? 0)));',
       ),
     ],
-    killers: [
-      choice('rejects a vote that counts 2 for one choice and -1 for the other, with a simulated zero-knowledge proof'),
-    ],
+    killers: [test('ballots/attack/forged-choices')],
   },
   {
     name: 'bits-unproven',
     section: 'F',
     rule: 'A vote proves that each ciphertext encrypts 0 or 1.',
     patches: [patch('ballots/check-choice', 'const [a, b, c, d] = weights(at);', 'const [a, b, c, d] = NO_WEIGHTS;')],
-    killers: [
-      choice('rejects a vote that counts 2 for one choice and -1 for the other, with a simulated zero-knowledge proof'),
-    ],
+    killers: [test('ballots/attack/forged-choices')],
   },
   {
     name: 'sum-unproven',
@@ -64,10 +54,7 @@ export const BALLOTS = [
         'const [sumOnBase, sumOnKey] = NO_WEIGHTS;',
       ),
     ],
-    killers: [
-      choice('rejects a vote that selects none of the choices'),
-      choice('rejects a vote that selects two of the choices'),
-    ],
+    killers: [test('ballots/attack/forged-choices')],
   },
   {
     name: 'weights-known',
@@ -76,21 +63,21 @@ export const BALLOTS = [
     patches: [
       patch('ballots/check-choice', 'return [weight(0), weight(1), weight(2), weight(3)];', 'return [1n, 1n, 1n, 1n];'),
     ],
-    killers: [choice('rejects two invalid proofs whose errors cancel out in batch verification')],
+    killers: [test('ballots/attack/forged-choices')],
   },
   {
     name: 'voter-not-bound',
     section: 'F',
     rule: 'An encrypted vote is bound to its voter, so another voter cannot cast a copy.',
     patches: [patch('ballots/vote', '.u16(voter).raw(voterKey)', '')],
-    killers: [vote('an encrypted vote is rejected when submitted by another voter that copied it')],
+    killers: [test('ballots/attack/copied-votes')],
   },
   {
     name: 'ballot-not-bound',
     section: 'F',
     rule: 'An encrypted vote is valid only in its own ballot.',
     patches: [patch('ballots/vote', '.digest(ballot).u16(voter)', '.u16(voter)')],
-    killers: [vote('an encrypted vote is rejected when replayed for another ballot about the same question')],
+    killers: [test('ballots/attack/copied-votes')],
   },
   {
     name: 'question-not-bound',
@@ -103,11 +90,7 @@ export const BALLOTS = [
         '    new Writer(question.length + 128).text(id).bytes(),',
       ),
     ],
-    killers: [
-      vote('an encrypted vote is rejected when replayed for another epoch'),
-      vote('an encrypted vote is rejected when replayed for another key generation with the same public key'),
-      vote('an encrypted vote is rejected when replayed for another question'),
-    ],
+    killers: [test('ballots/attack/copied-votes')],
   },
   {
     name: 'parts-unchecked',
@@ -120,7 +103,7 @@ export const BALLOTS = [
         'if (challenge < 0n)',
       ),
     ],
-    killers: [parts('are rejected and do not affect the result if they are forged')],
+    killers: [test('ballots/attack/forged-parts')],
   },
   {
     name: 'votes-left-out',

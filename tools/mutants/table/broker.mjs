@@ -49,11 +49,6 @@ export const BROKER = [
     section: '13.5',
     rule: 'A member switches servers without evidence only a bounded number of times.',
     patches: [patch('nats/connection/server-choice', ' && this.guesses < GUESSES_MAX', '')],
-    killers: [
-      test(
-        'nats/connection/server-choice',
-        'makes a member switch NATS servers only a limited number of times, even if the stall keeps stopping and resuming',
-      ),
-    ],
+    killers: [test('nats/connection/server-choice')],
   },
 ];

@@ -146,10 +146,11 @@ const specPathOf = (short) =>
     .find((path) => existsSync(new URL(path, ROOT))) ?? pathOf(`${short}.spec`);
 
 /**
- * Returns a check that detects a mutant by running the test with this title in the given spec file.
+ * Returns a check that detects a mutant by running a spec file. Give a title only if the file takes more than about a
+ * second: the check then runs only that test.
  *
  * @param {string} file
- * @param {string} title
+ * @param {string} [title]
  * @returns {TestKiller}
  */
-export const test = (file, title) => ({ kind: 'test', file: specPathOf(file), title });
+export const test = (file, title) => ({ kind: 'test', file: specPathOf(file), ...(title !== undefined && { title }) });

@@ -7,14 +7,14 @@ export const CALLS = [
     section: '13.1',
     rule: 'An HTTP call requires the role that the table of operations specifies.',
     patches: [patch('service/api/permissions', '), each]', "), each.role === 'proposer' ? { role: 'reader' } : each]")],
-    killers: [test('node/api/access', 'POST /api/v1/propose requires the role proposer')],
+    killers: [test('node/api/access')],
   },
   {
     name: 'changes-asked-twice',
     section: '13.2',
     rule: 'A client retries a call with an unknown outcome at another member only if the call is idempotent.',
     patches: [patch('client/swarm/links/http-link', 'route.idempotent !== true', "endpoint === 'propose'")],
-    killers: [test('client/swarm/links/http-link', 'retries only idempotent requests after a lost connection')],
+    killers: [test('client/swarm/links/http-link')],
   },
   {
     name: 'envelope-certificate-believed',
@@ -51,7 +51,7 @@ export const CALLS = [
     section: '9.5',
     rule: "A client keeps all its pending requests within the members' nonce window.",
     patches: [patch('client/swarm/send-window', 'oldest.first > spanMax', 'call.first > spanMax')],
-    killers: [test('client/swarm/send-window', 'limits how many later requests may overtake an unanswered call')],
+    killers: [test('client/swarm/send-window')],
   },
   {
     name: 'nonce-on-hearsay',

@@ -47,10 +47,7 @@ export const CATCH_UP = [
         'consensus/member/transfer/catch-up',
         'fetches decisions from one peer after another while it makes no progress',
       ),
-      test(
-        'consensus/attack/bounds',
-        'still requests missed decisions from every peer that is ahead, even if a batch listed in a NEW-VIEW never arrives',
-      ),
+      test('consensus/attack/bounds'),
     ],
   },
   {
@@ -58,12 +55,7 @@ export const CATCH_UP = [
     section: '10',
     rule: 'If a peer does not respond to a fetch, the member asks another peer.',
     patches: [patch('member/transfer/decided-fetch', 'this.choose(able)', 'able[0]')],
-    killers: [
-      test(
-        'consensus/attack/bounds',
-        'still requests missed decisions from every peer that is ahead, even if a batch listed in a NEW-VIEW never arrives',
-      ),
-    ],
+    killers: [test('consensus/attack/bounds')],
   },
   {
     name: 'decisions-from-far-ahead',
@@ -97,57 +89,42 @@ export const CATCH_UP = [
     section: '11',
     rule: 'A member limits the rate of FETCHes that it serves for each peer.',
     patches: [patch('member/transfer/answer-bounds', 'return period.fetches <= FETCHES_PER_PERIOD;', 'return true;')],
-    killers: [test('consensus/attack/bounds', 'rate-limits responses to the FETCH requests of one member')],
+    killers: [test('consensus/attack/bounds')],
   },
   {
     name: 'gives-decisions-up-when-cut-off',
     section: '10',
     rule: 'A member that was disconnected fetches the missed decisions instead of starting a state transfer.',
     patches: [patch('member/transfer/catch-up', 'suppliers.some(isConnected)', 'suppliers.length > 0')],
-    killers: [
-      test(
-        'consensus/attack/bounds',
-        'requests a snapshot if a live peer ignores its requests for missed decisions, but not if all peers are silent',
-      ),
-    ],
+    killers: [test('consensus/attack/bounds')],
   },
   {
     name: 'replays-heard',
     section: '10',
     rule: 'A replayed STATUS or FETCH is rejected.',
     patches: [patch('member/message-routing', 'if (context.isReplay(message)) return;', '')],
-    killers: [
-      test('consensus/attack/bounds', 'does not treat a replayed heartbeat as a sign that its sender is alive'),
-      test('consensus/attack/bounds', "does not count replayed FETCH requests against their signer's rate limit"),
-    ],
+    killers: [test('consensus/attack/bounds')],
   },
   {
     name: 'replays-after-a-restart',
     section: '10',
     rule: 'A message that was received before a restart is rejected as a replay after the restart.',
     patches: [patch('member/replay-filter', 'taken: WHOLE_WINDOW', 'taken: 1n')],
-    killers: [
-      test(
-        'consensus/member/replay-filter',
-        'after a restart, the replay filter rejects message numbers up to the highest one seen before',
-      ),
-    ],
+    killers: [test('consensus/member/replay-filter')],
   },
   {
     name: 'checkpoints-unbounded',
     section: '11',
     rule: 'A member stores a bounded number of CHECKPOINTs from each peer.',
     patches: [patch('member/checkpoints', 'if (ofSender.size > KEPT_PER_MEMBER)', 'if (ofSender.size > 2 ** 30)')],
-    killers: [test('consensus/member/checkpoints', 'keeps only a bounded number of the newest CHECKPOINTs per member')],
+    killers: [test('consensus/member/checkpoints')],
   },
   {
     name: 'shares-unbounded',
     section: '11',
     rule: 'Each peer’s queue is bounded.',
     patches: [patch('host/queues', 'if (size >= share.itemsMax ||', 'if (size < 0 ||')],
-    killers: [
-      test('host/turns', 'drops the newest messages of a member over its quota, without affecting other members'),
-    ],
+    killers: [test('host/turns')],
   },
   {
     name: 'clients-before-consensus',
@@ -160,14 +137,14 @@ export const CATCH_UP = [
         'if (client.size > 0 || consensus.size === 0) {',
       ),
     ],
-    killers: [test('host/turns', 'prioritizes consensus messages over client requests, without starving either')],
+    killers: [test('host/turns')],
   },
   {
     name: 'pool-unbounded',
     section: '11',
     rule: 'A full pool rejects new requests.',
     patches: [patch('consensus/pool', 'if (full) {', 'if (full && members === 0) {')],
-    killers: [test('consensus/pool', "frees a member's quota when one of that member's bundles is removed")],
+    killers: [test('consensus/pool')],
   },
   {
     name: 'batches-not-fetched',

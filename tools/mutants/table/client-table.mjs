@@ -45,18 +45,13 @@ export const CLIENT_TABLE = [
     section: '9',
     rule: 'A renewal does not depend on a key that the client table may refuse.',
     patches: [patch('client/state/signed-channel', '(isRecent(lane) && isRecent(usual))', 'true')],
-    killers: [test(HOLDER, 'keeps its lease even if the client limit was reached before the first renewal')],
+    killers: [test(HOLDER)],
   },
   {
     name: 'holder-forgotten-between-renewals',
     section: '9',
     rule: "A lease holder renews before members drop its client record, regardless of the lease's ttl.",
     patches: [patch('client/state/leases', 'this.channel.renewalMaxMs ?? Infinity', 'Infinity')],
-    killers: [
-      test(
-        HOLDER,
-        "keeps its lease and can still write, even if the lease's TTL exceeds the timeout for evicting idle clients",
-      ),
-    ],
+    killers: [test(HOLDER)],
   },
 ];

@@ -3,7 +3,6 @@ import { patch, test } from './build.mjs';
 /** @import { Mutant } from '../types' */
 
 const asked = (/** @type {string} */ title) => test('node/api/control', title);
-const noted = (/** @type {string} */ title) => test('guards/note', title);
 
 /**
  * Mutants of the rules for how guards and operators are authenticated, and what they may request from members.
@@ -16,21 +15,21 @@ export const CONTROL = [
     section: '12.1',
     rule: 'Only an operator in the member table can appoint a guard.',
     patches: [patch('guards/appointment', 'toBase64Url(operator) === key', 'true')],
-    killers: [noted('rejects a message from a service authorized by a non-operator')],
+    killers: [test('guards/note')],
   },
   {
     name: 'notes-said-again',
     section: '12.2',
     rule: 'A replayed note is rejected.',
     patches: [patch('guards/note', 'this.remember(key, value.at);\n', '')],
-    killers: [noted("rejects a message as a replay if it is not newer than the sender's last accepted message")],
+    killers: [test('guards/note')],
   },
   {
     name: 'any-guard-commands',
     section: '12.2',
     rule: 'A guard may send only the kinds of note that its role allows.',
     patches: [patch('guards/note', '!SPEAKERS[kind].includes(role)', 'false')],
-    killers: [noted('rejects a message from a service whose role may not send it')],
+    killers: [test('guards/note')],
   },
   {
     name: 'views-changed-at-will',
@@ -75,35 +74,28 @@ export const CONTROL = [
     section: '12.4',
     rule: 'The orchestrator counts an approval only if it is signed by the member that it names.',
     patches: [patch('orchestrator/respond/change-members', ' || !this.isSignedBy(index as MemberIndex, approved)', '')],
-    killers: [
-      test(
-        'orchestrator/respond/change-members',
-        "ignores an approval that is not signed with the responding member's key",
-      ),
-    ],
+    killers: [test('orchestrator/respond/change-members')],
   },
   {
     name: 'changes-left-to-one',
     section: '12.5',
     rule: 'The orchestrator submits a membership change to more than f members.',
     patches: [patch('orchestrator/respond/change-members', 'others.slice(0, f + 1)', 'others.slice(0, 1)')],
-    killers: [test('orchestrator/respond/change-members', 'is submitted once a quorum approves the same operation')],
+    killers: [test('orchestrator/respond/change-members')],
   },
   {
     name: 'earlier-levels-return',
     section: '12.5',
     rule: 'The most recently chosen protection level applies, even after a restart.',
     patches: [patch('orchestrator/respond/overrides', '!isNewerThan(last.at, chosen.at, now())', 'false')],
-    killers: [
-      test('orchestrator/orchestrator', 'stays in effect if an older command is replayed after the service restarts'),
-    ],
+    killers: [test('orchestrator/orchestrator')],
   },
   {
     name: 'successors-deposed',
     section: '12.5',
     rule: "A leader is not replaced because of its predecessor's behavior.",
     patches: [patch('orchestrator/respond/plan', ': others;', ': answers;')],
-    killers: [test('orchestrator/respond/plan', 'plans no view change if the suspect is no longer the leader')],
+    killers: [test('orchestrator/respond/plan')],
   },
   {
     name: 'slow-leader-stays',
@@ -116,36 +108,21 @@ export const CONTROL = [
         'policy.suspicionFrom',
       ),
     ],
-    killers: [
-      test(
-        'orchestrator/respond/responder',
-        'requests a view change immediately, and backs off if the next leaders are slow too',
-      ),
-    ],
+    killers: [test('orchestrator/respond/responder')],
   },
   {
     name: 'leaders-changed-for-ever',
     section: '12.5',
     rule: 'If every leader is slow, the pause between leader changes grows.',
     patches: [patch('orchestrator/respond/leader-changes', 'isCalm ? firstPauseMs : 2 * this.pauseMs', 'firstPauseMs')],
-    killers: [
-      test(
-        'orchestrator/respond/responder',
-        'requests a view change immediately, and backs off if the next leaders are slow too',
-      ),
-    ],
+    killers: [test('orchestrator/respond/responder')],
   },
   {
     name: 'old-proofs-act',
     section: '8',
     rule: 'Guards act only on evidence that members would also act on.',
     patches: [patch('evidence/evaluate', ': evaluateIsolation(basis, epochs, epoch, proof, member);', ': verdict;')],
-    killers: [
-      test(
-        'evidence/evaluate',
-        'evidence of misbehaviour from two epochs ago still verifies, but can no longer exclude the offender from voting',
-      ),
-    ],
+    killers: [test('evidence/evaluate')],
   },
   {
     name: 'decisions-at-any-cost',

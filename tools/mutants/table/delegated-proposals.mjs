@@ -6,17 +6,17 @@ const LEDGER = 'modules/shared-state/delegated-proposals';
 const CLIENT = 'client/swarm/signed-proposals';
 
 /**
- * Returns the mutants that one test must detect. The test's title states the rule.
+ * Returns the mutants of one rule, which one spec file must detect.
  *
- * @param {string} spec @param {string} title @param {Record<string, [string, string, string]>} changes
+ * @param {string} spec @param {string} rule @param {Record<string, [string, string, string]>} changes
  */
-const killedBy = (spec, title, changes) =>
+const killedBy = (spec, rule, changes) =>
   Object.entries(changes).map(([name, change]) => ({
     name: `delegated-${name}`,
     section: '9.14',
-    rule: title,
+    rule,
     patches: [patch(...change)],
-    killers: [test(spec, title)],
+    killers: [test(spec)],
   }));
 
 /** Mutants of the rules for proposals that a session key signs. */

@@ -28,14 +28,14 @@ export const DEPLOYMENTS = [
     section: '16',
     rule: "A swarm's Secrets are complete only after its operator key is stored.",
     patches: [patch(STORE, '[...missing.filter(isOffline), ...needed]', 'missing')],
-    killers: [test(SECRETS, '`create` does not complete a swarm whose operator key it cannot store')],
+    killers: [test(SECRETS)],
   },
   {
     name: 'secrets-of-two-swarms',
     section: '16',
     rule: 'Only the offline keys may be missing from the Secrets of an earlier run.',
     patches: [patch(STORE, ' && needed.length === 0', '')],
-    killers: [test(SECRETS, '`create` refuses to mix Secrets from two provisioning runs')],
+    killers: [test(SECRETS)],
   },
   {
     name: 'member-keys-return-to-cluster',
@@ -44,7 +44,7 @@ export const DEPLOYMENTS = [
     patches: [
       patch('provisioning/kubernetes/identity-secrets', 'MOUNTED_FILES.includes(file)', "!file.includes('key.json')"),
     ],
-    killers: [test(SECRETS, "`print --omit-offline-keys` keeps the guards' signing keys, and no others")],
+    killers: [test(SECRETS)],
   },
   {
     name: 'refresh-accepts-another-key',

@@ -7,8 +7,8 @@ const LARGE = 'shared-state/tickets/large-arguments';
 const CHOICE = 'client/actions/ticket-choice';
 const ACTIONS = 'client/actions/run-action';
 
-const BY_TIER = test(DERIVED, 'needs the votes of the tier that covers its amount, whatever cost is claimed');
-const WHOLE_NUMBER = test(DERIVED, 'must be a whole number within the bound');
+const BY_TIER = test(DERIVED);
+const WHOLE_NUMBER = test(DERIVED);
 
 /** @param {string} rule */
 const simulated = (rule) => seeds(60, [rule], { protocol: 4, tickets: true });
@@ -41,14 +41,14 @@ export const DERIVED_COSTS = [
     section: '15',
     rule: 'Private arguments are refused.',
     patches: [patch(DERIVED, "fail('INVALID_FIELD', 'amount_private', params)", '{ cost_max: 0, cost_from: pointer }')],
-    killers: [test(DERIVED, 'is not created for a private, missing or invalid amount')],
+    killers: [test(DERIVED)],
   },
   {
     name: 'cost-missing-is-free',
     section: '15',
     rule: 'A missing amount is refused.',
     patches: [patch(DERIVED, "fail('INVALID_FIELD', 'amount_missing', params)", '{ cost_max: 0, cost_from: pointer }')],
-    killers: [test(DERIVED, 'is not created for a private, missing or invalid amount')],
+    killers: [test(DERIVED)],
   },
   {
     name: 'cost-any-number',
@@ -69,17 +69,14 @@ export const DERIVED_COSTS = [
     section: '15',
     rule: 'A second name that differs only in case is refused.',
     patches: [patch(DERIVED, 'if (isAmbiguous)', 'if (false)')],
-    killers: [test(DERIVED, 'is ambiguous beside a name that differs only in case')],
+    killers: [test(DERIVED)],
   },
   {
     name: 'cost-retry-compares-claim',
     section: '15',
     rule: "A retry's claimed cost is ignored.",
     patches: [patch(LIFECYCLE, 'ignoresClaim || shown', 'shown')],
-    killers: [
-      test(DERIVED, 'is returned to a retry with another claimed cost, and keeps its terms after a policy change'),
-      simulated('ticket-cost'),
-    ],
+    killers: [test(DERIVED), simulated('ticket-cost')],
   },
   {
     name: 'cost-reported-charge',
@@ -92,7 +89,7 @@ export const DERIVED_COSTS = [
         'request.cost ?? costMax',
       ),
     ],
-    killers: [test(DERIVED, 'is charged in full when an operator settles it in a successor'), simulated('ticket-cost')],
+    killers: [test(DERIVED), simulated('ticket-cost')],
   },
   {
     name: 'cost-unverified-upload',
@@ -101,28 +98,28 @@ export const DERIVED_COSTS = [
     patches: [
       patch(LARGE, 'this.verify(action, concatBytes(...found.parts))', 'utf8Text(concatBytes(...found.parts))'),
     ],
-    killers: [test(DERIVED, 'is not taken from parts that differ from the digest')],
+    killers: [test(DERIVED)],
   },
   {
     name: 'cost-tiers-on-claims',
     section: '15',
     rule: 'Tiers require `cost_from`.',
     patches: [patch(POLICIES, 'policy.cost_from === undefined', 'false')],
-    killers: [test(DERIVED, 'are rejected with "tiers: require cost_from"')],
+    killers: [test(DERIVED)],
   },
   {
     name: 'cost-tiers-unordered',
     section: '15',
     rule: 'Tiers ascend.',
     patches: [patch(POLICIES, 'upTo <= previous', 'false')],
-    killers: [test(DERIVED, 'are rejected with "tiers[1].up_to: must be higher"')],
+    killers: [test(DERIVED)],
   },
   {
     name: 'cost-tier-without-approvers',
     section: '15',
     rule: 'A tier with votes requires approvers.',
     patches: [patch(POLICIES, 'all.length === 0 && rule !== 0', 'false')],
-    killers: [test(DERIVED, 'are rejected with "has no approvers"')],
+    killers: [test(DERIVED)],
   },
   {
     name: 'cost-claim-evades-rejection',

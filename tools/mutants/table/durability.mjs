@@ -48,12 +48,7 @@ export const DURABILITY = [
     patches: [
       patch('pbft/view-changes', "context.emit({ kind: 'persist', record: { kind: 'newView', message } });", ''),
     ],
-    killers: [
-      test(
-        'consensus/pbft/view-changes',
-        're-proposes prepared batches, fills gaps with null batches, and persists the view before entering it',
-      ),
-    ],
+    killers: [test('consensus/pbft/view-changes')],
   },
   {
     name: 'votes-forgotten',
@@ -93,7 +88,7 @@ export const DURABILITY = [
       schedule(
         'a member never equivocates despite repeated crashes while writing its votes to disk (member 0, crash point after-sync)',
       ),
-      test('consensus/pbft/recovery', 'as leader, continues after the last sequence that it proposed'),
+      test('consensus/pbft/recovery'),
     ],
   },
   {
@@ -104,13 +99,7 @@ export const DURABILITY = [
       unasserted('reported-commits'),
       patch('records/durable-recovery', 'known.view < view', 'known.view > view'),
     ],
-    killers: [
-      seeds(60, ['view-change'], liar(0, 'new-view-liar')),
-      test(
-        'records/durable',
-        'selects the newest snapshot, checkpoint and prepared certificates, whatever the order of the records',
-      ),
-    ],
+    killers: [seeds(60, ['view-change'], liar(0, 'new-view-liar')), test('records/durable')],
   },
   {
     name: 'torn-log-trusted',
@@ -119,12 +108,7 @@ export const DURABILITY = [
     patches: [
       patch('pbft/view-changes', "if (tornTail) this.ask((context.promisedView + 1) as View, 'torn-log');", ''),
     ],
-    killers: [
-      test(
-        'consensus/pbft/recovery',
-        'requests a view change if its write-ahead log ends in a torn write, since votes may have been lost',
-      ),
-    ],
+    killers: [test('consensus/pbft/recovery')],
   },
   {
     name: 'corruption-taken-for-a-tear',
@@ -162,12 +146,7 @@ export const DURABILITY = [
         '(earlier.view === view && earlier.digest.length > 0);\n    invariant(\n      sound',
       ),
     ],
-    killers: [
-      test(
-        'host/vote-registry',
-        'after a restart, allows only messages consistent with those signed before it (attempt: a second proposal for the same slot; allowed: false)',
-      ),
-    ],
+    killers: [test('host/vote-registry')],
   },
   {
     name: 'old-copy-trusted',
@@ -187,55 +166,35 @@ export const DURABILITY = [
     section: '6',
     rule: "A leader's proposal after a restart does not explain an unknown vote of its own at the same sequence.",
     patches: [patch('pbft/own-votes', 'this.proposed.get(sequence) === digest', 'this.proposed.has(sequence)')],
-    killers: [
-      test(
-        'simulator/attack/fast-path-restarts',
-        'shuts down if the cause is a restore from an outdated backup (protocol version 2, 20 log entries missing)',
-      ),
-    ],
+    killers: [test('simulator/attack/fast-path-restarts')],
   },
   {
     name: 'own-proposal-taken-for-a-copy',
     section: '6',
     rule: 'A leader remembers its own proposal until it has executed it, even below the stable checkpoint.',
     patches: [patch('pbft/own-votes', 'sequence <= this.context.ledger.executed', 'sequence <= stable')],
-    killers: [
-      test(
-        'simulator/attack/fast-path-restarts',
-        'keeps running if the record is missing only because a stable checkpoint pruned it',
-      ),
-    ],
+    killers: [test('simulator/attack/fast-path-restarts')],
   },
   {
     name: 'unknown-votes-ignored',
     section: '6',
     rule: 'The host stops a member that runs on an outdated copy of its data, before the engine gets the message.',
     patches: [patch('host/replica-host', 'if (unknown !== undefined) {', 'if (unknown === null) {')],
-    killers: [
-      test(
-        'host/halt',
-        "when a peer's message contains a vote by this replica that the replica has no record of casting",
-      ),
-    ],
+    killers: [test('host/halt')],
   },
   {
     name: 'forgetful-folder-trusted-again',
     section: '6',
     rule: 'A member never votes again from a data directory that is known to have lost votes.',
     patches: [patch('node/identity/voting-state', 'if (renounced !== undefined)', 'if (renounced === null)')],
-    killers: [test('node/identity/voting-state', 'blocks startup once the directory is marked as having lost votes')],
+    killers: [test('node/identity/voting-state')],
   },
   {
     name: 'forgetful-folder-restored-from-copy',
     section: '6',
     rule: "The record that a data directory has lost votes is also written to the copies of the directory's label.",
     patches: [patch('node/identity/voting-state', '...[this.keyFile, ...this.adopted].map(twinOf)', '')],
-    killers: [
-      test(
-        'node/identity/voting-state',
-        "keeps blocking startup after votes were lost, even if the directory's identity file is deleted or restored from backup",
-      ),
-    ],
+    killers: [test('node/identity/voting-state')],
   },
   {
     name: 'served-state-forgotten',
@@ -272,24 +231,14 @@ export const DURABILITY = [
     section: '6',
     rule: 'A member does not vote at or below its stable checkpoint, because it has discarded its votes there.',
     patches: [patch('pbft/agreement', 'if (slot.sequence <= this.context.stable) return;', '')],
-    killers: [
-      test(
-        'consensus/pbft/view-changes',
-        'does not vote for a re-proposed batch that arrives after a stable checkpoint has passed its sequence number',
-      ),
-    ],
+    killers: [test('consensus/pbft/view-changes')],
   },
   {
     name: 'views-given-up-taken-for-votes',
     section: '6',
     rule: 'A member that has timed out of a view still detects its own unknown votes in that view.',
     patches: [patch('hotstuff/hotstuff-engine', 'this.voter.recalls(chain', 'this.safety.hasVoted(chain')],
-    killers: [
-      test(
-        'simulator/attack/old-copy-under-load',
-        'a hotstuff member restored from an outdated backup shuts down, even while the cluster is under load (5 log entries missing)',
-      ),
-    ],
+    killers: [test('simulator/attack/old-copy-under-load')],
   },
   {
     name: 'certificate-kept-to-itself',
@@ -302,31 +251,21 @@ export const DURABILITY = [
         "if (engine === 'pbft') this.checkpoints.send",
       ),
     ],
-    killers: [
-      test(
-        'simulator/attack/forgotten-certificate',
-        'hotstuff makes progress even if a member missed a CHECKPOINT that it needs for a quorum and the sender has crashed',
-      ),
-    ],
+    killers: [test('simulator/attack/forgotten-certificate')],
   },
   {
     name: 'numbers-of-the-copy',
     section: '10',
     rule: 'A member whose data directory was restored from a backup does not reuse a message number.',
     patches: [patch('storage/counters/message-numbers', 'stored > first ? stored : first', 'stored')],
-    killers: [
-      test(
-        'storage/counters/message-numbers-copy',
-        'a member does not reuse the serial numbers of its messages after its data directory is restored from a backup',
-      ),
-    ],
+    killers: [test('storage/counters/message-numbers-copy')],
   },
   {
     name: 'used-numbers-again',
     section: '9',
     rule: 'A gateway never reuses a nonce, even if one of its files is damaged.',
     patches: [patch('storage/counters/kept-number', 'max(first ?? copy, copy)', '(first ?? copy)')],
-    killers: [test('storage/counters/kept-number', 'returns the higher copy if one database has lost the last write')],
+    killers: [test('storage/counters/kept-number')],
   },
   {
     name: 'stable-above-the-state',
@@ -339,12 +278,7 @@ export const DURABILITY = [
         'const behind = ledger.executed - (ledger.executed % Math.min(1, committee.table.checkpointInterval));',
       ),
     ],
-    killers: [
-      test(
-        'simulator/attack/stable-without-state',
-        'a pbft member that catches up reports a checkpoint as stable only after storing its state',
-      ),
-    ],
+    killers: [test('simulator/attack/stable-without-state')],
   },
   {
     name: 'vote-book-forgets-views',
@@ -357,14 +291,14 @@ export const DURABILITY = [
         'this.promised = Math.min(this.promised, view);',
       ),
     ],
-    killers: [test('host/vote-registry', 'rejects a vote for a view before the current one')],
+    killers: [test('host/vote-registry')],
   },
   {
     name: 'failed-fsync-tried-again',
     section: '6',
     rule: 'A failed write or fsync stops the member permanently.',
     patches: [patch('storage/failure-latch', 'if (this.first !== undefined) throw this.first;', '')],
-    killers: [test('storage/vote-log/vote-log', 'rejects all further writes, and does not retry')],
+    killers: [test('storage/vote-log/vote-log')],
   },
   {
     name: 'reinstalled-with-its-old-key',
@@ -377,19 +311,14 @@ export const DURABILITY = [
         'copy === undefined || copy.folder !== null',
       ),
     ],
-    killers: [test('node/identity/voting-state', 'prevents startup with a deleted data directory')],
+    killers: [test('node/identity/voting-state')],
   },
   {
     name: 'lost-vote-log-begun-anew',
     section: '6',
     rule: 'A member does not create a new vote log for a key that has already been used.',
     patches: [patch('node/start/open-folder', 'mustExist: voting.hasRun', 'mustExist: false')],
-    killers: [
-      test(
-        'node/start/open-folder',
-        'is rejected at every start once everything in it is lost, even if its identity file is restored from a backup',
-      ),
-    ],
+    killers: [test('node/start/open-folder')],
   },
   {
     name: 'certificates-forgotten',
@@ -423,39 +352,34 @@ export const DURABILITY = [
     section: '8',
     rule: 'Evidence is persisted, so that it survives a restart.',
     patches: [patch('member/context', "this.emit({ kind: 'persist', record: { kind: 'evidence', evidence } });", '')],
-    killers: [
-      test(
-        'consensus/pbft/agreement',
-        'reports a leader that sends two proposals for one slot, and keeps the first proposal',
-      ),
-    ],
+    killers: [test('consensus/pbft/agreement')],
   },
   {
     name: 'short-vote-log-opens',
     section: '6',
     rule: 'A vote log that ends before its mark does not open.',
     patches: [patch('storage/vote-log/vote-log-replay', 'checkEnd(newest, durableEnd);', '')],
-    killers: [test('storage/end-marks', 'rejects a vote log that is an older copy, until the complete log is back')],
+    killers: [test('storage/end-marks')],
   },
   {
     name: 'sync-leaves-no-end-mark',
     section: '6',
     rule: 'The end of the vote log is marked before a vote is sent.',
     patches: [patch('storage/vote-log/vote-log', 'error ?? this.tryMarkEnd()', 'error')],
-    killers: [test('storage/end-marks', 'rejects a vote log that is an older copy, until the complete log is back')],
+    killers: [test('storage/end-marks')],
   },
   {
     name: 'older-counters-reuse-nonces',
     section: '6',
     rule: 'The gateway continues above its marked nonces.',
     patches: [patch('storage/counters/gateway-counter', 'this.mark?.set(end);', '')],
-    killers: [test('storage/end-marks', 'reuses no nonce if both databases are older copies')],
+    killers: [test('storage/end-marks')],
   },
   {
     name: 'decisions-ahead-of-votes',
     section: '6',
     rule: 'A member does not start if a stored decision has a vote that its log lacks.',
     patches: [patch('host/lost-votes', 'sequence > lastSequence', 'false')],
-    killers: [test('host/lost-votes', 'rejects a log that ends with an earlier sequence')],
+    killers: [test('host/lost-votes')],
   },
 ];

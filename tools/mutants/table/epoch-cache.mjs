@@ -4,7 +4,7 @@ const CACHE = 'client/epochs/epoch-cache';
 const KNOWN = 'client/epochs/known-epochs';
 const FILES = 'client/epochs/file-epoch-store';
 const STORES = 'client/epochs/epoch-stores';
-const PIN_TEST = test(KNOWN, 'never skips a table that contradicts its pin');
+const PIN_TEST = test(KNOWN);
 
 /** Mutants of the rules by which a client skips the epochs that an earlier client has verified. */
 export const EPOCH_CACHE = [
@@ -12,25 +12,25 @@ export const EPOCH_CACHE = [
     name: 'epoch-record-any-table',
     rule: 'A record covers the newest member table.',
     patches: [patch(CACHE, '?.hash, hash,', '?.hash,')],
-    killers: [test(KNOWN, 'rejects a forged newest table')],
+    killers: [test(KNOWN)],
   },
   {
     name: 'epoch-record-any-previous-table',
     rule: 'A record covers the member table before the newest.',
     patches: [patch(CACHE, 'epochs.of(previous)?.hash, ', '')],
-    killers: [test(KNOWN, 'rejects a forged previous table')],
+    killers: [test(KNOWN)],
   },
   {
     name: 'epoch-record-any-state',
     rule: 'A record covers the state with which the newest epoch began.',
     patches: [patch(CACHE, ', start?.content.stateDigest', '')],
-    killers: [test(KNOWN, 'rejects a forged first state')],
+    killers: [test(KNOWN)],
   },
   {
     name: 'epoch-record-any-swarm',
     rule: 'A record is valid for one genesis.',
     patches: [patch(CACHE, '[swarmId, ', '[')],
-    killers: [test(KNOWN, 'ignores a record that was copied from another swarm of the same name')],
+    killers: [test(KNOWN)],
   },
   {
     name: 'epoch-record-any-pin',
@@ -48,26 +48,24 @@ export const EPOCH_CACHE = [
     name: 'epoch-record-abandoned-chain',
     rule: 'A client that has followed another chain no longer uses the record.',
     patches: [patch(KNOWN, 'this.recorded = 0;', 'return;')],
-    killers: [
-      test(KNOWN, 'follows a swarm that was restored to an earlier epoch, and does not return to the abandoned chain'),
-    ],
+    killers: [test(KNOWN)],
   },
   {
     name: 'epoch-record-any-past',
     rule: 'Skipped epochs must lead to the recorded one.',
     patches: [patch(KNOWN, 'all.newest.hash === hash', 'true')],
-    killers: [test(KNOWN, 'rejects skipped epochs that do not lead to the recorded one')],
+    killers: [test(KNOWN)],
   },
   {
     name: 'epoch-record-shared-file',
     rule: 'A record that others can write is ignored.',
     patches: [patch(FILES, 'isOwnerWritableOnly(stats) && ', '')],
-    killers: [test(STORES, 'are ignored if others can write to concordat/epochs/a')],
+    killers: [test(STORES)],
   },
   {
     name: 'epoch-record-shared-folder',
     rule: 'A record that others can replace is ignored.',
     patches: [patch(FILES, '.filter(isPrivateFolder)', '')],
-    killers: [test(STORES, 'are ignored if others can write to concordat/epochs')],
+    killers: [test(STORES)],
   },
 ].map((mutant) => ({ ...mutant, section: '14.9' }));

@@ -1,6 +1,6 @@
 import { patch, test } from './build.mjs';
 
-/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[spec: string, title?: string]} killer */
 const mutant = (name, rule, [file, find, replace], [spec, title]) => ({
   name,
   section: '14.9',
@@ -70,12 +70,12 @@ export const EPOCH_CONFIRMATION = [
     'member-confirms-past-boundary',
     "A member does not confirm an epoch after it has executed the epoch's boundary.",
     [MEMBER, 'executed >= boundary', 'executed > boundary'],
-    [MEMBER, 'refuses once it has executed the last batch of that epoch'],
+    [MEMBER],
   ),
   mutant(
     'member-confirms-ended-epoch',
     'A member does not confirm an epoch once it knows the next epoch.',
     [MEMBER, 'epochs.newest.epoch > committee.epoch', 'false'],
-    [MEMBER, "refuses if it knows that the epoch has ended, even while it is still executing that epoch's batches"],
+    [MEMBER],
   ),
 ];

@@ -80,10 +80,7 @@ export const EPOCHS = [
     patches: [patch('member/log-base', 'snapshots.from(stable);', 'snapshots.from(stable).slice(0, 1);')],
     killers: [
       epochSeeds(300, ['recovery', 'halted']),
-      test(
-        'simulator/attack/restart',
-        'loses no decision when all members crash, even if they had rotated their write-ahead logs before the latest checkpoint was stable',
-      ),
+      test('simulator/attack/restart'),
       test(
         'simulator/attack/epochs.gate',
         'a member that voted in a new epoch restarts in that epoch, even if its write-ahead log was rotated just before the change',
@@ -108,12 +105,7 @@ export const EPOCHS = [
         'next === undefined || committee !== next',
       ),
     ],
-    killers: [
-      test(
-        'simulator/attack/handover',
-        "is dropped by a lagging member when a state transfer shows that the request's signing key was replaced",
-      ),
-    ],
+    killers: [test('simulator/attack/handover')],
   },
   {
     name: 'late-requests-unchecked',
@@ -122,7 +114,7 @@ export const EPOCHS = [
     patches: [
       patch('consensus/handover', 'if (outlivesEpoch(envelope, before, now)) return undefined;', 'return undefined;'),
     ],
-    killers: [test('simulator/attack/handover', 'is rejected if the member that signed it for a client has a new key')],
+    killers: [test('simulator/attack/handover')],
   },
   {
     name: 'observers-vote',
@@ -155,10 +147,7 @@ export const EPOCHS = [
         "operation.kind === 'isolate' && proves === undefined",
       ),
     ],
-    killers: [
-      epochSeeds(100, ['framing']),
-      test('consensus/membership/membership', 'requires valid evidence against the named member'),
-    ],
+    killers: [epochSeeds(100, ['framing']), test('consensus/membership/membership')],
   },
   {
     name: 'isolated-for-another-key',
@@ -167,7 +156,7 @@ export const EPOCHS = [
     patches: [
       patch('evidence/evaluate', 'liar !== undefined && equalBytes(liar.publicKey, publicKey)', 'liar !== undefined'),
     ],
-    killers: [test('crypto/execution-verifier', 'rejects evidence against a member whose key has since changed')],
+    killers: [test('crypto/execution-verifier')],
   },
   {
     name: 'judged-by-the-current-table',
@@ -182,12 +171,7 @@ export const EPOCHS = [
     ],
     // With this bug, all members make the same mistake and still agree with each other. The test must therefore check
     // the member table directly.
-    killers: [
-      test(
-        'consensus/membership/membership',
-        "is set by the epoch's first membership change, and is not postponed by later changes",
-      ),
-    ],
+    killers: [test('consensus/membership/membership')],
   },
   {
     name: 'quorum-by-count',
@@ -239,9 +223,7 @@ export const EPOCHS = [
         '',
       ),
     ],
-    killers: [
-      test('host/stable', 'durably records which batches it skipped before it syncs the snapshot or sends any message'),
-    ],
+    killers: [test('host/stable')],
   },
   {
     name: 'state-of-another-epoch',
@@ -263,12 +245,7 @@ export const EPOCHS = [
     patches: [
       patch('evidence/evidence-codec', 'const limits = limitsOf(epoch);', 'const limits = limitsOf(0 as Epoch);'),
     ],
-    killers: [
-      test(
-        'evidence/evidence-codec',
-        'checks decoded sequence numbers against the valid range of the epoch that the evidence belongs to',
-      ),
-    ],
+    killers: [test('evidence/evidence-codec')],
   },
   {
     name: 'kept-read-by-the-newest-bounds',
@@ -284,10 +261,7 @@ export const EPOCHS = [
     killers: [
       // Use a unit test, because only about one simulator seed in a thousand reaches this case. The swarm must shrink,
       // and a member must restart before its log is compacted.
-      test(
-        'records/durable',
-        "restores only the current epoch's batches after a reconfiguration has shrunk the cluster",
-      ),
+      test('records/durable'),
     ],
   },
   {
@@ -339,21 +313,14 @@ export const EPOCHS = [
     section: '7.10',
     rule: 'An epoch uses the newest protocol that all its members support.',
     patches: [patch('protocol/protocol-version', 'Math.min(...members', 'Math.max(...members')],
-    killers: [
-      test('protocol/protocol-version', 'an epoch uses the highest protocol version that all its members support'),
-    ],
+    killers: [test('protocol/protocol-version')],
   },
   {
     name: 'protocol-taken-back',
     section: '7.10',
     rule: "A joining member must support the swarm's protocol, so the protocol version never decreases.",
     patches: [patch('consensus/membership/change', 'protocol: protocolOf(table),', 'protocol: 1,')],
-    killers: [
-      test(
-        'consensus/membership/change',
-        "sets the cluster's protocol version to the highest that all members support, and does not lower it when a member joins",
-      ),
-    ],
+    killers: [test('consensus/membership/change')],
   },
   {
     name: 'protocol-guessed',
@@ -366,29 +333,20 @@ export const EPOCHS = [
         'if (protocol > 0) return undefined;',
       ),
     ],
-    killers: [
-      test(
-        'protocol/protocol-version',
-        'an old release reports that it needs an upgrade only once the whole cluster has moved to a newer protocol version',
-      ),
-      test(
-        'client/epochs/epoch-follower',
-        'does not advance to an epoch whose protocol version the client does not support, and reports this only once',
-      ),
-    ],
+    killers: [test('protocol/protocol-version'), test('client/epochs/epoch-follower')],
   },
   {
     name: 'successor-of-anybody',
     section: '7.11',
     rule: 'Only operators can designate a successor swarm.',
     patches: [patch('client/epochs/verify-succession', 'key === signed.key', 'key.length > 0')],
-    killers: [test('client/epochs/succession', 'is rejected if its signer is not an operator')],
+    killers: [test('client/epochs/succession')],
   },
   {
     name: 'successor-of-any-state',
     section: '7.11',
     rule: 'A successor begins with a state that a quorum certified.',
     patches: [patch('client/epochs/verify-succession', 'must(failed === undefined,', 'must(certificate !== failed,')],
-    killers: [test('client/epochs/succession', 'is rejected if less than a quorum signed its checkpoint')],
+    killers: [test('client/epochs/succession')],
   },
 ];

@@ -2,8 +2,6 @@ import { epochSeeds, liar, patch, seeds, test } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
-const told = (/** @type {string} */ title) => test('consensus/member/signed-votes', title);
-
 /**
  * Returns a check that detects a mutant by running the simulator with up to `max` seeds. In at least one run, forged
  * evidence against an honest member must be accepted.
@@ -30,13 +28,7 @@ export const EVIDENCE = [
     section: '8',
     rule: "Evidence is valid only with the accused member's signatures for this swarm and epoch.",
     patches: [patch('evidence/evaluate', 'verify(member.publicKey, signed, signature)', 'verify !== undefined')],
-    killers: [
-      framed(300),
-      test('evidence/evaluate', 'is rejected with a statement signed by another member'),
-      test('evidence/evaluate', 'is rejected with a statement signed with the same key in another swarm'),
-      test('evidence/evaluate', 'is rejected with a signature copied from another epoch'),
-      test('evidence/evaluate', 'is rejected with a NEW-VIEW whose entries were removed'),
-    ],
+    killers: [framed(300), test('evidence/evaluate')],
   },
   {
     name: 'convicted-by-one-signature',
@@ -49,7 +41,7 @@ export const EVIDENCE = [
         'return whyNotContradictory(first.statement, second.statement) ?? signers.signatureError(first);',
       ),
     ],
-    killers: [framed(300), test('evidence/evaluate', 'is rejected with one signature used for both statements')],
+    killers: [framed(300), test('evidence/evaluate')],
   },
   {
     name: 'convicted-by-two-views',
@@ -62,11 +54,7 @@ export const EVIDENCE = [
         'if (a.digest !== b.digest) return undefined;',
       ),
     ],
-    killers: [
-      framed(300),
-      test('evidence/evaluate', 'is rejected with statements for different views'),
-      test('evidence/evaluate', 'is rejected with statements for different sequences'),
-    ],
+    killers: [framed(300), test('evidence/evaluate')],
   },
   {
     name: 'convicted-by-unsigned-content',
@@ -75,33 +63,21 @@ export const EVIDENCE = [
     patches: [
       patch('evidence/evaluate', 'encodePayload(message)) === message.digest', 'encodePayload(message)) !== undefined'),
     ],
-    killers: [
-      test(
-        'evidence/evaluate',
-        'is rejected if the content of an included VIEW-CHANGE does not match its signed digest',
-      ),
-    ],
+    killers: [test('evidence/evaluate')],
   },
   {
     name: 'convicted-by-other-parts',
     section: '8',
     rule: 'A NEW-VIEW is verified against exactly the VIEW-CHANGEs that it lists.',
     patches: [patch('evidence/evaluate', '![...included].every((name) => named.has(name))', 'named.size === 0')],
-    killers: [
-      framed(300),
-      test('evidence/evaluate', 'is rejected with a substituted VIEW-CHANGE from the same member'),
-    ],
+    killers: [framed(300), test('evidence/evaluate')],
   },
   {
     name: 'certificates-unread',
     section: '8',
     rule: 'A vote inside a certificate counts as evidence, just like a vote that was sent alone.',
     patches: [patch('member/message-routing', 'context.signedVotes.onMessage(message);', '')],
-    killers: [
-      seeds(100, ['evidence-owed'], liar(0, 'equivocating-leader')),
-      told('accuses the signer of conflicting COMMITs'),
-      told('the equivocation check accuses every member that signed two conflicting certificates for one slot'),
-    ],
+    killers: [seeds(100, ['evidence-owed'], liar(0, 'equivocating-leader')), test('consensus/member/signed-votes')],
   },
   {
     name: 'accused-for-another-view',
@@ -114,7 +90,7 @@ export const EVIDENCE = [
         'earlier.signed.statement.digest !== statement.digest)',
       ),
     ],
-    killers: [seeds(500, ['framing', 'evidence']), told('allows different COMMITs in different views')],
+    killers: [seeds(500, ['framing', 'evidence']), test('consensus/member/signed-votes')],
   },
   {
     name: 'certificate-read-by-its-bearers-epoch',
@@ -139,11 +115,7 @@ export const EVIDENCE = [
     section: '11',
     rule: 'A member does not keep signed votes that are far above the window or below the stable checkpoint.',
     patches: [patch('member/signed-votes', ' && sequence <= stable + 2 * committee.table.windowSize', '')],
-    killers: [
-      told(
-        'the equivocation detector stores a bounded number of votes per member, and discards votes at or below the stable checkpoint',
-      ),
-    ],
+    killers: [test('consensus/member/signed-votes')],
   },
   {
     name: 'judge-lets-the-lowest-view-win',
@@ -189,8 +161,6 @@ export const EVIDENCE = [
     section: '8',
     rule: 'Without the fast path, a VIEW-CHANGE that contains votes is not valid in evidence.',
     patches: [patch('evidence/evaluate', '!committee.hasFastPath && viewChanges', 'committee.n < 0 && viewChanges')],
-    killers: [
-      test('evidence/evaluate', 'may include fast-path votes only in protocol version 2 or later (tested version: 1)'),
-    ],
+    killers: [test('evidence/evaluate')],
   },
 ];

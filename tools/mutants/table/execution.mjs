@@ -44,48 +44,28 @@ export const EXECUTION = [
     section: '9',
     rule: 'An envelope is decided as a whole only if none of its requests has expired.',
     patches: [patch('consensus/ledger', 'summary.earliestDeadline >=', 'summary.latestDeadline >=')],
-    killers: [
-      test(
-        'consensus/whole-envelopes',
-        'an expired, invalid or duplicate request does not make the other requests in its signed bundle fail',
-      ),
-    ],
+    killers: [test('consensus/whole-envelopes')],
   },
   {
     name: 'whole-envelope-with-far-deadline',
     section: '9',
     rule: 'An envelope is decided as a whole only if none of its deadlines is too far ahead.',
     patches: [patch('consensus/ledger', 'summary.latestDeadline <=', 'summary.earliestDeadline <=')],
-    killers: [
-      test(
-        'consensus/whole-envelopes',
-        'an expired, invalid or duplicate request does not make the other requests in its signed bundle fail',
-      ),
-    ],
+    killers: [test('consensus/whole-envelopes')],
   },
   {
     name: 'whole-envelope-with-system-request',
     section: '9',
     rule: 'An envelope is decided as a whole only if members interpret none of its requests.',
     patches: [patch('consensus/ledger', 'summary.categories.every(', 'summary.categories.some(')],
-    killers: [
-      test(
-        'consensus/whole-envelopes',
-        'an expired, invalid or duplicate request does not make the other requests in its signed bundle fail',
-      ),
-    ],
+    killers: [test('consensus/whole-envelopes')],
   },
   {
     name: 'whole-envelope-leaves-a-nonce-fresh',
     section: '9',
     rule: 'An envelope that is decided as a whole uses all of its nonces.',
     patches: [patch('consensus/deduplication', 'let index = 1; index < count;', 'let index = 2; index < count;')],
-    killers: [
-      test(
-        'consensus/whole-envelopes',
-        'the request deduplication table reaches the same state whether nonces are recorded as a range or one by one',
-      ),
-    ],
+    killers: [test('consensus/whole-envelopes')],
   },
   {
     name: 'client-forgotten-too-soon',
@@ -98,9 +78,7 @@ export const EXECUTION = [
         '(this.time - requestLifetimeMaxMs + 0 * logTimeBoundMs) as Millis',
       ),
     ],
-    killers: [
-      test('consensus/attack/bounds', 'executes a request once even if it is signed again with a later deadline'),
-    ],
+    killers: [test('consensus/attack/bounds')],
   },
   {
     name: 'nonces-below-the-window',
@@ -113,7 +91,7 @@ export const EXECUTION = [
         'if (nonce < 0n) return',
       ),
     ],
-    killers: [test('consensus/ledger', 'a nonce too far below the highest nonce of its client is refused')],
+    killers: [test('consensus/ledger')],
   },
   {
     name: 'never-expires',
@@ -196,47 +174,35 @@ export const EXECUTION = [
         'if (own.stateDigest.length > 0) return;',
       ),
     ],
-    killers: [
-      test('consensus/member/checkpoints', 'halts when a quorum certifies a state that differs from the local state'),
-    ],
+    killers: [test('consensus/member/checkpoints')],
   },
   {
     name: 'state-compared-only-by-voters',
     section: '3',
     rule: 'An observer or isolated member also stops if its state differs from the certified one.',
     patches: [patch('member/checkpoints', 'dropOldest(this.own, KEPT_PER_MEMBER)', 'dropOldest(this.own, 0)')],
-    killers: [test('consensus/member/checkpoints', 'halts after a restart, although it does not vote')],
+    killers: [test('consensus/member/checkpoints')],
   },
   {
     name: 'diverged-member-ends-epoch',
     section: '6.6',
     rule: 'A member whose state differs at the end of an epoch reports that difference.',
     patches: [patch('member/reconfiguration', ' || this.checkpoints.hasDiverged', '')],
-    killers: [test('consensus/member/checkpoints', 'halts at the end of an epoch without reaching an assertion')],
+    killers: [test('consensus/member/checkpoints')],
   },
   {
     name: 'lagging-pool-grows',
     section: '3',
     rule: 'A member that votes without executing drops old proposed envelopes from its pool.',
     patches: [patch('member/checkpoints', 'if (lagging > context.ledger.executed)', 'if (lagging === Infinity)')],
-    killers: [
-      test(
-        'simulator/attack/stable-without-state',
-        'a pbft member keeps a bounded pool while its state transfer stalls',
-      ),
-    ],
+    killers: [test('simulator/attack/stable-without-state')],
   },
   {
     name: 'lagging-pool-drops-own-envelope',
     section: '3',
     rule: 'A lagging member keeps the envelopes for which its own clients wait.',
     patches: [patch('consensus/pool', ' && alsoFrom?.has(self) !== true', '')],
-    killers: [
-      test(
-        'consensus/member/checkpoints',
-        "bounds the pool of a member that votes without executing, and keeps its own clients' envelopes",
-      ),
-    ],
+    killers: [test('consensus/member/checkpoints')],
   },
   {
     name: 'unequal-checkpoints-counted',
@@ -261,10 +227,7 @@ export const EXECUTION = [
     ],
     killers: [
       attack('a CHECKPOINT for a different state does not count toward a quorum'),
-      test(
-        'consensus/member/checkpoints',
-        'makes a checkpoint stable and advances the watermarks on a quorum of matching CHECKPOINTs',
-      ),
+      test('consensus/member/checkpoints'),
     ],
   },
   {
@@ -278,7 +241,7 @@ export const EXECUTION = [
         'if (request.expiresAt < 0) return',
       ),
     ],
-    killers: [test('consensus/ledger', 'a deadline further ahead than allowed is refused')],
+    killers: [test('consensus/ledger')],
   },
   {
     name: 'clients-uncapped',
@@ -287,7 +250,7 @@ export const EXECUTION = [
     patches: [
       patch('consensus/deduplication', '|| this.clients.size < this.clientsMax;', '|| this.clients.size >= 0;'),
     ],
-    killers: [test('consensus/ledger', 'a new client is refused when the limit on tracked clients is reached')],
+    killers: [test('consensus/ledger')],
   },
   {
     name: 'state-by-order-of-arrival',
@@ -300,39 +263,28 @@ export const EXECUTION = [
         'this.sortedKeys ??= [...this.clients.keys()];',
       ),
     ],
-    killers: [
-      test(
-        'consensus/ledger',
-        'encodes the table of used nonces per client independently of the order in which clients arrived',
-      ),
-    ],
+    killers: [test('consensus/ledger')],
   },
   {
     name: 'failed-batch-stays-applied',
     section: '9',
     rule: 'A halted member has no effect of the failing batch in its state.',
     patches: [patch('member/member-replica', 'context.ledger = context.ledger.before(failure);', '')],
-    killers: [
-      test('consensus/execution-failure', 'halts the replica with only the earlier batches applied and stored'),
-    ],
+    killers: [test('consensus/execution-failure')],
   },
   {
     name: 'failed-batch-is-stored',
     section: '9',
     rule: 'A batch whose checkpoint fails is not stored.',
     patches: [patch('member/member-replica', 'effect.block.sequence < failure.sequence', 'true')],
-    killers: [
-      test('consensus/execution-failure', 'halts the replica with only the earlier batches applied and stored'),
-    ],
+    killers: [test('consensus/execution-failure')],
   },
   {
     name: 'replica-continues-after-failed-batch',
     section: '9',
     rule: 'A member handles no event after a failed execution.',
     patches: [patch('member/member-replica', 'this.halted = true;', '')],
-    killers: [
-      test('consensus/execution-failure', 'halts the replica with only the earlier batches applied and stored'),
-    ],
+    killers: [test('consensus/execution-failure')],
   },
   {
     name: 'halted-member-serves-calls',
@@ -353,6 +305,6 @@ export const EXECUTION = [
     section: '9',
     rule: 'A snapshot ends before a batch whose replay has failed.',
     patches: [patch('node/api/snapshot-api', 'sequence > this.member.state().executed', 'false')],
-    killers: [test('node/api/snapshot-api', 'serves no decision that the member has not executed')],
+    killers: [test('node/api/snapshot-api')],
   },
 ];

@@ -4,10 +4,6 @@ import { patch, seeds, test } from './build.mjs';
 
 /** @param {number} max @param {readonly string[]} rules */
 const fastSeeds = (max, rules) => seeds(max, rules, { protocol: 2, certificateForm: 'signature-list' });
-/** @param {string} title */
-const row = (title) => test('pbft/fast-path', title);
-/** @param {string} title */
-const attack = (title) => test('simulator/attack/fast-path', title);
 
 /**
  * Mutants of the fast path, on which a batch is decided as soon as all members have sent a PREPARE. They include
@@ -23,11 +19,7 @@ export const FAST_PATH = [
     patches: [
       patch('pbft/view-change-rules', 'weight >= needed && !candidates.has(vote.sequence)', 'weight >= needed'),
     ],
-    killers: [
-      attack(
-        'preserves a decided batch in a view change even if a Byzantine member presents an older certificate for another batch',
-      ),
-    ],
+    killers: [test('simulator/attack/fast-path')],
   },
   {
     name: 'votes-by-highest-view',
@@ -40,9 +32,7 @@ export const FAST_PATH = [
         'candidates.set(vote.sequence, reported.find((first) => first.vote.sequence === vote.sequence && first.vote.digest === vote.digest).vote);',
       ),
     ],
-    killers: [
-      attack('does not let a Byzantine member overturn a committed batch by claiming a later vote for another batch'),
-    ],
+    killers: [test('simulator/attack/fast-path')],
   },
   {
     name: 'votes-of-one-view',
@@ -55,11 +45,7 @@ export const FAST_PATH = [
         '`${vote.sequence} ${vote.view} ${vote.digest}`',
       ),
     ],
-    killers: [
-      attack(
-        'preserves a decided batch across two view changes, even if only one follower received the first NEW-VIEW',
-      ),
-    ],
+    killers: [test('simulator/attack/fast-path')],
   },
   {
     name: 'votes-of-liars-needed',
@@ -80,14 +66,14 @@ export const FAST_PATH = [
     section: '3',
     rule: "Votes in VIEW-CHANGEs count by weight, and an isolated member's votes do not count.",
     patches: [patch('pbft/view-change-rules', '+ committee.weightOf([sender]);', '+ 1;')],
-    killers: [row('ignores the vote of a member that is proven Byzantine')],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'votes-above-their-certificate',
     section: '3',
     rule: 'Within the same view, a prepared certificate takes precedence over votes.',
     patches: [patch('pbft/view-change-rules', 'earlier.view < vote.view', 'earlier.view <= vote.view')],
-    killers: [row('prefers a certificate to votes from the same view')],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'judge-ignores-votes',
@@ -108,41 +94,28 @@ export const FAST_PATH = [
     section: '3',
     rule: "A VIEW-CHANGE contains its sender's latest votes.",
     patches: [patch('pbft/view-changes', '...(votes.length > 0 ? { votes } : {}),', '')],
-    killers: [
-      fastSeeds(20, ['view-change']),
-      attack(
-        'preserves a batch that only one member decided, even if all other members restart right after sending their PREPAREs',
-      ),
-    ],
+    killers: [fastSeeds(20, ['view-change']), test('simulator/attack/fast-path')],
   },
   {
     name: 'entries-told-late',
     section: '3',
     rule: "A leader's VIEW-CHANGE includes the entries of its own NEW-VIEW, even if that NEW-VIEW is not yet durable.",
     patches: [patch('pbft/own-votes', "if (draft.kind === 'newView') this.promiseEntries(draft);", '')],
-    killers: [
-      row('makes a former leader report its NEW-VIEW proposals as its own votes, even if they are not yet on disk'),
-    ],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'voted-batch-dropped',
     section: '3',
     rule: 'A member keeps the batch for which it last voted.',
     patches: [patch('pbft/slot', 'this.decision?.digest, voted]', 'this.decision?.digest]')],
-    killers: [
-      row(
-        'lets a new leader re-propose a batch that it voted for earlier, even if a view in between omitted that batch',
-      ),
-    ],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'new-view-without-voted-batch',
     section: '3',
     rule: 'Before it starts a view, the leader fetches each batch that is carried over because of votes alone.',
     patches: [patch('pbft/view-changes', ' || this.missingVotedIn(usable).length > 0', '')],
-    killers: [
-      row('delays NEW-VIEW until the new leader has fetched a missing batch that most VIEW-CHANGE senders voted for'),
-    ],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'fast-by-a-quorum',
@@ -160,7 +133,7 @@ export const FAST_PATH = [
     rule: 'A fast-path certificate is valid only with the PREPAREs of all voting members.',
     patches: [patch('protocol/certificates/certificates', 'if (absent !== undefined)', 'if (absent === -1)')],
     killers: [
-      test('protocol/certificates/fast-path', 'is rejected with the votes of only a quorum'),
+      test('protocol/certificates/fast-path'),
       test(
         'client/golden',
         'a certificate of unanimous PREPARE votes is valid, but not if a vote is missing or the votes are relabelled as COMMITs',
@@ -179,86 +152,62 @@ export const FAST_PATH = [
     section: '3',
     rule: 'A member recognizes its own PREPARE in a fast-path certificate.',
     patches: [patch('pbft/own-votes', '(unanimous === true ? this.accepted : this.committed)', 'this.committed')],
-    killers: [row('reports no problem if it remembers casting that vote')],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'commit-held-for-ever',
     section: '3',
     rule: 'A COMMIT that was delayed for the fast path is sent when the timer expires.',
     patches: [patch('pbft/pbft-engine', "if (timer === 'commit') this.agreement.onCommitTimer();", '')],
-    killers: [row('sends COMMIT when the wait for the last PREPARE times out')],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'no-commit-after-fast-decision',
     section: '3',
     rule: 'A member that decided on the fast path still sends its COMMIT to a peer that needs it.',
     patches: [patch('pbft/agreement', ' && !this.owesCommit(slot, view)', '')],
-    killers: [row('sends COMMIT once after deciding, if a peer fell back to the slow path')],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'waits-after-misses',
     section: '3',
     rule: 'Members stop waiting for the fast path if one member is repeatedly late.',
     patches: [patch('pbft/fast-path', 'this.waits = !this.waits;', '')],
-    killers: [
-      attack(
-        'needs no COMMITs while all members are up, and slows only the first three decisions after a member crashes',
-      ),
-    ],
+    killers: [test('simulator/attack/fast-path')],
   },
   {
     name: 'waits-for-the-unheard',
     section: '3',
     rule: 'Members do not wait for the fast path while one member is unreachable.',
     patches: [patch('pbft/fast-path', 'this.touch?.isReachable(member) === true', 'member >= 0')],
-    killers: [row('does not take place if a peer has sent no message recently')],
+    killers: [test('pbft/fast-path')],
   },
   {
     name: 'only-the-first-holder-asked',
     section: '3',
     rule: 'A new leader fetches a batch from more than one of the members that reported it.',
     patches: [patch('member/transfer/catch-up', '(fromOthersToo ? digest : `${preferred} ${digest}`)', 'digest')],
-    killers: [
-      test(
-        'simulator/attack/votes-alone',
-        'restores progress even if a Byzantine member withholds the contents of batches (protocol version 1, its VIEW-CHANGE lists certificates)',
-      ),
-    ],
+    killers: [test('simulator/attack/votes-alone')],
   },
   {
     name: 'lone-prepare-forgotten',
     section: '3',
     rule: 'A restarted member waits for a decision on each batch for which it has voted.',
     patches: [patch('pbft/agreement', ' ?? this.votedInThisView(slot)', '')],
-    killers: [
-      test(
-        'simulator/attack/votes-alone',
-        'rebuilds a decision from stored votes after a power loss erased it at every member (protocol version 2)',
-      ),
-    ],
+    killers: [test('simulator/attack/votes-alone')],
   },
   {
     name: 'few-votes-set-log-time',
     section: '3',
     rule: 'Fewer members than a quorum cannot advance log time.',
     patches: [patch('pbft/agreement', 'return batch.time > Math.max', 'return batch.time < 0 * Math.max')],
-    killers: [
-      test(
-        'simulator/attack/votes-alone',
-        "does not advance the cluster's agreed time to a future timestamp that half of the members rejected (protocol version 2)",
-      ),
-    ],
+    killers: [test('simulator/attack/votes-alone')],
   },
   {
     name: 'own-vote-refused-for-its-time',
     section: '3',
     rule: 'A member votes again for a batch that it already voted for, even if its clock has changed since.',
     patches: [patch('pbft/agreement', 'if (this.ownVotes.lastVote(sequence)?.digest === digest) return false;', '')],
-    killers: [
-      test(
-        'simulator/attack/votes-alone',
-        'preserves a decided batch even if all clocks were set back an hour after the decision',
-      ),
-    ],
+    killers: [test('simulator/attack/votes-alone')],
   },
 ];

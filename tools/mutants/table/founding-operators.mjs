@@ -31,23 +31,13 @@ export const FOUNDING_OPERATORS = [
     section: '16',
     rule: "A local swarm does not touch a member's files unless it has the keys to complete the change.",
     patches: [patch('local-swarm/members/local-operators', ' || this.keyFiles.length < this.threshold', '')],
-    killers: [
-      test(
-        'local-swarm/members/local-operators',
-        'refuses to start a change if it has fewer distinct operator keys than the required number of approvals',
-      ),
-    ],
+    killers: [test('local-swarm/members/local-operators')],
   },
   {
     name: 'local-swarm-reappoints-dismissed-guard',
     section: '16',
     rule: 'A local swarm does not appoint a guard that the operators have dismissed.',
     patches: [patch('local-swarm/members/guard-listing', '!tables.some(', '!tables.slice(-1).some(')],
-    killers: [
-      test(
-        'local-swarm/members/local-operators',
-        'does not automatically authorize a monitoring service whose authorization was revoked earlier',
-      ),
-    ],
+    killers: [test('local-swarm/members/local-operators')],
   },
 ];

@@ -31,7 +31,7 @@ export const HOST = [
     section: '6',
     rule: 'A message is sent only after the records on which it depends are durable.',
     patches: [patch('host/effect-runner', 'this.options.commits.whenDurable(act);', 'act();')],
-    killers: [test('host/order', 'delays a vote and all later output until the vote is durable')],
+    killers: [test('host/order')],
   },
   {
     name: 'sync-covers-what-came-later',
@@ -58,13 +58,7 @@ export const HOST = [
     section: '3',
     rule: 'A CHECKPOINT is sent only after every decision below it is durable.',
     patches: [patch('host/group-commit', 'this.decisionsFirst ||= entry.kind', 'this.decisionsFirst &&= entry.kind')],
-    killers: [
-      seeds(10, ['durable-content']),
-      test(
-        'host/stable',
-        'is sent only after first the committed batches, and then the state snapshot, are synced to disk',
-      ),
-    ],
+    killers: [seeds(10, ['durable-content']), test('host/stable')],
   },
   {
     name: 'base-without-votes-under-way',
@@ -104,19 +98,14 @@ export const HOST = [
         'if (refused === undefined) continue;',
       ),
     ],
-    killers: [test('host/epochs', 'passes requests submitted during the change to the next epoch, in order')],
+    killers: [test('host/epochs')],
   },
   {
     name: 'closed-gap-kept',
     section: '6',
     rule: 'If a transferred state did not become durable, the member resumes below the gap that it had recorded.',
     patches: [patch('host/recovery', 'decisions.reopenGap(next, finish);', 'finish();')],
-    killers: [
-      test(
-        'node/member/gap-behind',
-        'restarts at its log position from before the transfer, and can catch up by fetching decisions',
-      ),
-    ],
+    killers: [test('node/member/gap-behind')],
   },
   {
     name: 'own-block-taken-for-an-echo',

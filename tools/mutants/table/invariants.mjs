@@ -46,5 +46,5 @@ export const INVARIANTS = Object.entries(RULES).map(([name, rule]) => ({
   section: '6.6',
   rule: `A member asserts that ${rule}.`,
   patches: [unasserted(/** @type {keyof typeof RULES} */ (name))],
-  killers: [test(name in OF_HOST ? 'host/stable' : 'consensus/invariants', `halts, because ${rule}`)],
+  killers: [test(name in OF_HOST ? 'host/stable' : 'consensus/invariants')],
 }));

@@ -12,7 +12,7 @@ const SHARES = 'node/access/client-shares';
 const OWN_PROOF = 'sends the token only to its server, and each other member its own proof under its own authority';
 const NO_LATER_DATA = 'reveals nothing that is written just after a revocation';
 
-/** @type {[name: string, rule: string, change: [string, string, string], killer: [string, string]][]} */
+/** @type {[name: string, rule: string, change: [string, string, string], killer: [spec: string, title?: string]][]} */
 const ROWS = [
   [
     'proof-for-any-member',
@@ -54,7 +54,7 @@ const ROWS = [
     'poll-outlasts-revocation',
     'A member checks the caller again before it responds to a read.',
     ['service/access/access-watch', 'isRead && ', 'false && '],
-    ['service/access/access-watch', 'withholds the result of a read'],
+    ['service/access/access-watch'],
   ],
   [
     'socket-sends-after-revocation',
@@ -78,7 +78,7 @@ const ROWS = [
     'revoked-client-keeps-lease',
     'A member acknowledges a keep-alive only if the owner of the lease may write.',
     ['shared-state/keep-alive/lease-voter', '!view.clients.mayRenew(lease, clockMs)', 'false'],
-    ['shared-state/keep-alive/lease-voter', 'is not renewed once its owner is revoked'],
+    ['shared-state/keep-alive/lease-voter'],
   ],
   [
     'gateway-signs-for-other-parties',
@@ -108,13 +108,13 @@ const ROWS = [
     'removed-token-stays-connected',
     'A removed token loses its open connections.',
     [TOKENS, 'now?.role === role && now.client === client', 'true'],
-    [TOKENS, 'ends the access of tokens that were removed or have another role, and of no others'],
+    [TOKENS],
   ],
   [
     'party-share-grows-with-clients',
     'Parties get equal shares of a busy member.',
     ['node/load/member-load', '[priority, party, ', "[priority, '', "],
-    ['node/api/scheduled', "do not wait behind the backlog of another party's many clients"],
+    ['node/api/scheduled'],
   ],
   [
     'party-takes-all-sockets',

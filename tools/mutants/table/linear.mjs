@@ -4,13 +4,6 @@ import { unasserted } from './invariants.mjs';
 /** @import { Mutant } from '../types' */
 
 /**
- * Returns a check that detects a mutant by running the HotStuff engine's unit test with this title.
- *
- * @param {string} title
- */
-const engine = (title) => test('consensus/hotstuff/hotstuff-engine', title);
-
-/**
  * Returns a check that detects a mutant by running the simulated attack on a HotStuff swarm that has this title.
  *
  * @param {string} title
@@ -76,12 +69,7 @@ export const LINEAR = [
         'onCertified(view: View): boolean { this.failed = 0;',
       ),
     ],
-    killers: [
-      test(
-        'consensus/hotstuff/pacemaker',
-        'doubles the timeout per failed view up to a cap, and resets it only on a decision',
-      ),
-    ],
+    killers: [test('consensus/hotstuff/pacemaker')],
   },
   {
     name: 'linear-joins-anybody',
@@ -94,9 +82,7 @@ export const LINEAR = [
         'this.timedOutMembers(view, (theirs) => theirs >= view).length > 0',
       ),
     ],
-    killers: [
-      test('consensus/hotstuff/pacemaker', 'sends its own TIMEOUT early only once f + 1 members have sent theirs'),
-    ],
+    killers: [test('consensus/hotstuff/pacemaker')],
   },
   {
     name: 'linear-timeouts-of-other-views',
@@ -109,7 +95,7 @@ export const LINEAR = [
         'this.committee.isQuorum(this.timeouts.keys())',
       ),
     ],
-    killers: [test('consensus/hotstuff/pacemaker', 'requires a quorum of TIMEOUTs for the same view to end that view')],
+    killers: [test('consensus/hotstuff/pacemaker')],
   },
   {
     name: 'linear-one-view-each',
@@ -141,19 +127,14 @@ export const LINEAR = [
     section: '6',
     rule: 'A block and its batch are durable before the vote for the block is sent.',
     patches: [patch('hotstuff/voter', 'if (!this.isOwnProposal(digest))', 'if (proposal.sender === context.self)')],
-    killers: [engine('persists a proposed block, then sends its vote to the next leader')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-lock-not-durable',
     section: '6',
     rule: 'The locked block is durable before the vote that depends on it is sent.',
     patches: [patch('hotstuff/voter', 'this.persistLock();', '')],
-    killers: [
-      engine('persists a lock on the first of two consecutive certified blocks before it votes'),
-      engine(
-        'rejects a block that conflicts with its locked block, even if the blocks it had stored are lost (write-ahead log rotated: false)',
-      ),
-    ],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-votes-forgotten',
@@ -166,7 +147,7 @@ export const LINEAR = [
         'this.safety.restore({ votedView: ROOT_VIEW, locked });',
       ),
     ],
-    killers: [engine('resends its last vote, and does not vote for another block in that view')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-lock-forgotten',
@@ -179,11 +160,7 @@ export const LINEAR = [
         'this.safety.restore({ votedView, locked: this.root });',
       ),
     ],
-    killers: [
-      engine(
-        'rejects a block that conflicts with its locked block, even if the blocks it had stored are lost (write-ahead log rotated: false)',
-      ),
-    ],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-votes-after-a-tear',
@@ -196,11 +173,7 @@ export const LINEAR = [
         'if (recovered.tornTail && !this.context.votes) {',
       ),
     ],
-    killers: [
-      engine(
-        'does not vote in any view in which it may already have voted, if its write-ahead log ends in an incomplete record',
-      ),
-    ],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-votes-after-a-timeout',
@@ -214,14 +187,14 @@ export const LINEAR = [
         'if (!context.votes || view !== context.view',
       ),
     ],
-    killers: [engine('does not vote in a view after timing out in that view')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-votes-go-nowhere',
     section: '4',
     rule: 'Votes are sent to the leader of the next view.',
     patches: [patch('hotstuff/voter', 'leaderOf((view + 1) as View)', 'leaderOf(view)')],
-    killers: [engine('persists a proposed block, then sends its vote to the next leader')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-window-ignored',
@@ -234,7 +207,7 @@ export const LINEAR = [
         'block.batch !== NULL_DIGEST && sequence < 0',
       ),
     ],
-    killers: [engine('rejects a non-empty block above the sequence window')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-time-ignored',
@@ -243,14 +216,14 @@ export const LINEAR = [
     patches: [
       patch('hotstuff/voter', 'return batch && context.refuseTime(proposal.sender, batch.time);', 'return undefined;'),
     ],
-    killers: [engine('rejects a block whose timestamp is far from the local clock')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-proposes-for-ever',
     section: '4',
     rule: 'A leader proposes empty blocks only while earlier blocks still need them to be decided.',
     patches: [patch('hotstuff/proposer', 'if (batch === undefined && !this.needsEmptyBlock()) return;', '')],
-    killers: [engine('as a leader, proposes nothing while no request is pending or undecided')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-decides-in-secret',
@@ -282,14 +255,14 @@ export const LINEAR = [
     section: '10',
     rule: 'A member fetches a missing block by its digest when another block extends it.',
     patches: [patch('hotstuff/hotstuff-catch-up', 'return named.slice(0, FETCH_ITEMS_MAX);', 'return [];')],
-    killers: [engine('fetches the missing parent of a block, and votes when the parent arrives')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-second-vote-counts',
     section: '8',
     rule: 'Two votes from one member in one view count once, and are evidence if they conflict.',
     patches: [patch('hotstuff/vote-collector', 'earlier.view >= vote.view', 'earlier.view > vote.view')],
-    killers: [engine('counts a repeated vote once, and accuses the sender of a conflicting vote')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-height-excuses',
@@ -302,12 +275,7 @@ export const LINEAR = [
         'return ([...ONCE_PER_VIEW, ...ONCE_PER_SLOT]',
       ),
     ],
-    killers: [
-      test(
-        'crypto/execution-verifier',
-        'is valid if one member signed two conflicting vote messages in one view, even for different block heights',
-      ),
-    ],
+    killers: [test('crypto/execution-verifier')],
   },
   {
     name: 'linear-certificate-with-a-gap',
@@ -320,19 +288,14 @@ export const LINEAR = [
         'if (third !== second + 1)',
       ),
     ],
-    killers: [test('protocol/certificates/commit-chain', 'are rejected with a view gap before the second block')],
+    killers: [test('protocol/certificates/commit-chain')],
   },
   {
     name: 'linear-old-certificate',
     section: '4',
     rule: "After a timeout, a block's certificate must be at least as new as any certificate named in the timeouts.",
     patches: [patch('protocol/certificates/quorum-certificates', 'if (justified < newest)', 'if (justified < 0)')],
-    killers: [
-      test(
-        'protocol/certificates/quorum-certificates',
-        'is rejected with a certificate older than one that a timeout names',
-      ),
-    ],
+    killers: [test('protocol/certificates/quorum-certificates')],
   },
   {
     name: 'linear-view-unproven',
@@ -345,16 +308,14 @@ export const LINEAR = [
         'if (timeouts.view > view - 1)',
       ),
     ],
-    killers: [
-      test('protocol/certificates/quorum-certificates', 'is rejected with a timeout certificate for an older view'),
-    ],
+    killers: [test('protocol/certificates/quorum-certificates')],
   },
   {
     name: 'linear-window-stays-full',
     section: '3',
     rule: 'While the window is full, the leader proposes empty blocks to reach the checkpoint that advances the window.',
     patches: [patch('hotstuff/proposer', 'endsEpoch || isFull ||', 'endsEpoch ||')],
-    killers: [engine('as a leader, proposes empty blocks to advance a full window while a request is pending')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-decisions-dropped',
@@ -363,7 +324,7 @@ export const LINEAR = [
     patches: [
       patch('hotstuff/chain', '(sequence > stable || sequence <= this.reach)', 'stable >= 0 && sequence <= this.reach'),
     ],
-    killers: [engine('executes a long chain of blocks that one certificate decides')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-silent-after-a-tear',
@@ -400,22 +361,14 @@ export const LINEAR = [
         'timeout?.view ?? ROOT_VIEW) as View',
       ),
     ],
-    killers: [
-      engine(
-        'still abstains after a second restart from views in which a torn write may have erased its vote (write-ahead log rotated: false)',
-      ),
-    ],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-own-block-not-durable',
     section: '4.7',
     rule: 'A leader that receives its own lost block from a peer makes the block durable before voting for it.',
     patches: [patch('hotstuff/voter', 'if (!this.isOwnProposal(digest))', 'if (proposal.sender !== context.self)')],
-    killers: [
-      engine(
-        'writes a block that it proposed before the crash to disk before voting for it, when a peer sends that block back',
-      ),
-    ],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-proposes-unreserved',
@@ -425,12 +378,7 @@ export const LINEAR = [
       unasserted('reservation'),
       patch('hotstuff/proposer', 'if (view <= this.reserved) return;', 'if (view > ROOT_VIEW) return;'),
     ],
-    killers: [
-      engine(
-        'records on disk in advance the views in which it may propose, so that a crash cannot make it propose twice',
-      ),
-      seeds(100, ['durable-first'], { engine: 'hotstuff' }),
-    ],
+    killers: [test('consensus/hotstuff/hotstuff-engine'), seeds(100, ['durable-first'], { engine: 'hotstuff' })],
   },
   {
     name: 'linear-reservation-forgotten',
@@ -441,7 +389,7 @@ export const LINEAR = [
       patch('hotstuff/proposer', 'if (view <= this.barred) {', 'if (view === ROOT_VIEW) {'),
     ],
     killers: [
-      engine('times out at once, without proposing, in a view in which it may have proposed before the restart'),
+      test('consensus/hotstuff/hotstuff-engine'),
       seeds(2000, ['one-vote'], { engine: 'hotstuff', profile: 'harsh' }),
     ],
   },
@@ -456,7 +404,7 @@ export const LINEAR = [
         'this.proposer.restore(ROOT_VIEW, this.abstained);',
       ),
     ],
-    killers: [engine('proposes no block in its next turn if its write-ahead log ended in an incomplete record')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
   {
     name: 'linear-waits-for-who-gave-up',
@@ -469,6 +417,6 @@ export const LINEAR = [
         'if (view === ROOT_VIEW)',
       ),
     ],
-    killers: [engine('times out early when the leader of the view has timed out')],
+    killers: [test('consensus/hotstuff/hotstuff-engine')],
   },
 ];

@@ -1,6 +1,6 @@
 import { patch, seeds, test } from './build.mjs';
 
-/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[spec: string, title?: string]} killer */
 const mutant = (name, rule, change, killer) => ({
   name,
   section: '14',
@@ -25,36 +25,36 @@ export const LOCK_REQUESTS = [
     'repeated-lock-not-renewed',
     'A repeated lock request restarts the ttl of its lease.',
     [LOCKS, 'leases.renew(caller, [earlier.lease]);', ''],
-    [LOCKS, 'that is retried renews and returns the lease that the first attempt created'],
+    [LOCKS],
   ),
   mutant(
     'lock-call-of-other-client',
     'A call id identifies a lease only for its owner.',
     [LOCKS, ' && ownsLease(caller, all.get(claim.lease))', ''],
-    [LOCKS, "cannot take over or cancel another client's lock request by reusing that request's id"],
+    [LOCKS],
   ),
   mutant(
     'lock-ignores-namespace',
     'A lock request needs the permission to acquire its name.',
     [LOCKS, 'if (forbidden !== undefined) return forbidden;', ''],
-    [LOCKS, 'changes nothing if the name is forbidden'],
+    [LOCKS],
   ),
   mutant(
     'lock-after-cancellation',
     'A lock request fails if its cancellation was ordered first.',
     [LOCKS, 'this.cancelled.add(caller, callId);', ''],
-    [LOCKS, 'that is cancelled leaves no lease behind, even if the cancellation is executed before the request'],
+    [LOCKS],
   ),
   mutant(
     'lock-counts-from-response',
     'A holder measures the ttl from the time before it sent the lock request.',
     [REQUEST, 'ttlMs, askedAt)', 'ttlMs, now())'],
-    [REQUEST, "counts the lock's TTL from when the request was sent, not from when the response arrived"],
+    [REQUEST],
   ),
   mutant(
     'lock-retry-without-cancellation',
     'A client cancels a lock request with an unknown outcome before it tries again.',
     ['client/state/locks', '(options) => sent.cancel(options)', 'undefined'],
-    [REQUEST, 'does not leak a lease if both its first request and the cancellation of that request go unanswered'],
+    [REQUEST],
   ),
 ];

@@ -7,36 +7,21 @@ export const MCP_AND_HOOK = [
     section: '15',
     rule: 'A repeated tool call with the same idempotency key does not write again.',
     patches: [patch('agent-tools/mcp/markers', '{ key, version: 0 }, ', '')],
-    killers: [
-      test(
-        'agent-tools/mcp/state-tools',
-        'a retried put does not overwrite a value that another agent wrote after the first attempt',
-      ),
-    ],
+    killers: [test('agent-tools/mcp/state-tools')],
   },
   {
     name: 'mcp-key-for-two-calls',
     section: '15',
     rule: 'An idempotency key cannot be reused for a different call.',
     patches: [patch('agent-tools/mcp/markers', 'kept.digest === digest', 'true')],
-    killers: [
-      test(
-        'agent-tools/mcp/state-tools',
-        'a put fails if the same agent used its idempotency key for a different call',
-      ),
-    ],
+    killers: [test('agent-tools/mcp/state-tools')],
   },
   {
     name: 'mcp-decide-twice',
     section: '15',
     rule: 'Only the call that stored the idempotency marker submits the proposal.',
     patches: [patch('agent-tools/mcp/state-tools', 'if (repeated) proposed', 'if (marker.note !== null) proposed')],
-    killers: [
-      test(
-        'agent-tools/mcp/state-tools',
-        'a retried proposal fails with UNKNOWN_OUTCOME, and is not sent again, if a crashed MCP server may have sent it',
-      ),
-    ],
+    killers: [test('agent-tools/mcp/state-tools')],
   },
   {
     name: 'mcp-claim-after-release',
@@ -46,24 +31,14 @@ export const MCP_AND_HOOK = [
       patch('agent-tools/mcp/state-tools', 'if (lease !== granted) await state.revoke(granted, limits);', ''),
       patch('agent-tools/mcp/state-tools', 'acquire(claimed, lease,', 'acquire(claimed, granted,'),
     ],
-    killers: [
-      test(
-        'agent-tools/mcp/state-tools',
-        'a lock request that is retried after the lock was released does not acquire the lock again',
-      ),
-    ],
+    killers: [test('agent-tools/mcp/state-tools')],
   },
   {
     name: 'mcp-release-of-next-claim',
     section: '15',
     rule: 'A release ends only the claim that was made with the same idempotency key.',
     patches: [patch('agent-tools/mcp/state-tools', ' && claim.value === key', '')],
-    killers: [
-      test(
-        'agent-tools/mcp/state-tools',
-        'a retried release does not free a lock that the agent has since acquired again',
-      ),
-    ],
+    killers: [test('agent-tools/mcp/state-tools')],
   },
   {
     name: 'hook-allows-twice',
@@ -115,14 +90,14 @@ export const MCP_AND_HOOK = [
     section: '15',
     rule: 'The hook responds to every internal error with a denial, not with an error status.',
     patches: [patch('agent-tools/hook/endpoint', '[200, denial(messageOf(thrown))]', '[500, {}]')],
-    killers: [test('agent-tools/hook/endpoint', 'denies the call with HTTP status 200 when the approval check throws')],
+    killers: [test('agent-tools/hook/endpoint')],
   },
   {
     name: 'hook-answers-web-pages',
     section: '15',
     rule: 'The hook rejects a request that has a foreign `Host` header or any `Origin` header.',
     patches: [patch('agent-tools/hook/endpoint', '!OWN_HOST.test(host) || origin', '!OWN_HOST.test(host) && origin')],
-    killers: [test('agent-tools/hook/endpoint', 'rejects a request with a non-local Host header or any Origin header')],
+    killers: [test('agent-tools/hook/endpoint')],
   },
   {
     name: 'hook-repeats-after-new-cost',

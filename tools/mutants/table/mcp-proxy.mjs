@@ -7,16 +7,14 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'The proxy warns of a directory with keys in any spelling that the system accepts.',
     patches: [patch('tooling/paths', '.toLowerCase()', '')],
-    killers: [
-      test('cli/mcp-proxy/proxy-options', 'on Windows, detects that the argument /USER/Work contains the keys'),
-    ],
+    killers: [test('cli/mcp-proxy/proxy-options')],
   },
   {
     name: 'mcp-proxy-record-replaced',
     section: '15',
     rule: "An equal call never replaces a call's record.",
     patches: [patch('agent-tools/proxy/directory-store', 'rmdir(to)', 'rm(to, { recursive: true })')],
-    killers: [test('agent-tools/proxy/directory-store', 'keeps the first record of equal calls')],
+    killers: [test('agent-tools/proxy/directory-store')],
   },
   {
     name: 'mcp-proxy-batch',

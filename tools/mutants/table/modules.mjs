@@ -3,7 +3,6 @@ import { patch, test } from './build.mjs';
 /** @import { Mutant } from '../types' */
 
 const STATES = 'consensus/modules/module-states';
-const engine = (/** @type {string} */ title) => test('consensus/modules/module', title);
 
 /**
  * Mutants of the rules by which the engine runs modules, and of the standard modules' hooks.
@@ -16,48 +15,42 @@ export const MODULES = [
     section: '9',
     rule: 'At most one module executes the requests of a category.',
     patches: [patch(STATES, 'invariant(other === undefined,', 'invariant(other !== null,')],
-    killers: [engine('cannot be created if two modules claim one category')],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'two-modules-with-pages',
     section: '9',
     rule: 'At most one module has pages, because the state digest covers only one page tree.',
     patches: [patch(STATES, 'paged.length <= 1', 'paged.length >= 0')],
-    killers: [engine('cannot be created if two modules use the Merkle tree store')],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'unclaimed-request-decided',
     section: '9',
     rule: 'A request that members must interpret is invalid if no module claims its category.',
     patches: [patch('consensus/ledger', 'ORDINARY.has(request.category)', 'ORDINARY.size > 0')],
-    killers: [
-      engine(
-        "if no state machine module handles a request's category, application requests still succeed, but requests for built-in features are invalid",
-      ),
-    ],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'module-outcome-ignored',
     section: '9',
     rule: 'A request that its module rejects has the outcome `invalid`.',
     patches: [patch('consensus/ledger', 'return OUTCOMES[outcome];', 'return OUTCOMES.decided;')],
-    killers: [
-      engine('can mark a request as invalid, and a later request with the same nonce then counts as a duplicate'),
-    ],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'results-of-another-module',
     section: '9',
     rule: 'The results of one module are never reported as those of another module.',
     patches: [patch('consensus/modules/results', 'block.results?.get(module)', 'block.results?.values().next().value')],
-    killers: [engine('returns its results separately from those of other modules')],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'state-of-further-modules',
     section: '9',
     rule: "A state with bytes after those of the member's last module is not restored.",
     patches: [patch(STATES, 'reader.left > 0', 'reader.left < 0')],
-    killers: [engine('fails to load, changing nothing, if the state machine that wrote it had one more module')],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'modules-not-restored',
@@ -76,9 +69,7 @@ export const MODULES = [
     section: '9',
     rule: 'Every module begins the next epoch when the final state of an epoch is restored.',
     patches: [patch('consensus/ledger', 'modules.beginEpoch(this.contextOf(this.committee));', '')],
-    killers: [
-      engine('has its state restored before it is notified of the new epoch, when the cluster is reconfigured'),
-    ],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'modules-miss-the-batch-end',
@@ -87,32 +78,21 @@ export const MODULES = [
     patches: [
       patch('consensus/ledger', 'this.modules.endBatch();', 'if (batch !== undefined) this.modules.endBatch();'),
     ],
-    killers: [
-      engine(
-        'executes only the unexpired, non-duplicate requests of its categories, and is notified at the end of every batch',
-      ),
-    ],
+    killers: [test('consensus/modules/module')],
   },
   {
     name: 'swarm-key-outlives-its-epoch',
     section: '9',
     rule: 'Each epoch generates its own swarm key.',
     patches: [patch('modules/swarm-key/module', 'agreement = agreementOf(next);', '')],
-    killers: [
-      test(
-        'modules/swarm-key/module',
-        'the state machine discards contributions to key generation when the next epoch starts',
-      ),
-    ],
+    killers: [test('modules/swarm-key/module')],
   },
   {
     name: 'heads-forgotten-with-the-epoch',
     section: '12',
     rule: 'Witnessed heads carry over into the next epoch.',
     patches: [patch('modules/log-heads/module', 'logHeadsOf(next, heads.all)', 'logHeadsOf(next, [])')],
-    killers: [
-      test('modules/log-heads/log-heads', 'the recorded Merkle roots of audit logs survive a cluster reconfiguration'),
-    ],
+    killers: [test('modules/log-heads/log-heads')],
   },
   {
     name: 'shared-state-misses-the-epoch',
@@ -121,20 +101,13 @@ export const MODULES = [
     patches: [
       patch('modules/shared-state/module', 'state.beginEpoch({ ...next, sandbox: quickJsSandbox })', 'undefined'),
     ],
-    killers: [
-      test(
-        'modules/shared-state/module',
-        "ignores members' votes to expire a lease if they were cast before the last reconfiguration",
-      ),
-    ],
+    killers: [test('modules/shared-state/module')],
   },
   {
     name: 'work-limit-per-request',
     section: '14',
     rule: 'The requests of one envelope share one work limit.',
     patches: [patch('modules/shared-state/module', 'if (open?.envelope !== envelope) open =', 'open =')],
-    killers: [
-      test('modules/shared-state/module', 'limits the response size separately for each signed group of requests'),
-    ],
+    killers: [test('modules/shared-state/module')],
   },
 ];

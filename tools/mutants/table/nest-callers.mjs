@@ -22,29 +22,27 @@ export const NEST_CALLERS = [
     section: '13.14',
     rule: 'The number of emitted calls that wait is limited.',
     patches: [patch(QUEUE, 'this.size >= EMIT_LIMITS.calls || ', '')],
-    killers: [test(QUEUE, 'drops a call above its limit of calls, and accepts calls again when it is empty')],
+    killers: [test(QUEUE)],
   },
   {
     name: 'emitted-bytes-unlimited',
     section: '13.14',
     rule: 'The size of the emitted calls that wait is limited.',
     patches: [patch(QUEUE, ' || this.bytes + call.bytes > EMIT_LIMITS.bytes', '')],
-    killers: [test(QUEUE, 'drops a call above its limit of bytes, and accepts calls again when it is empty')],
+    killers: [test(QUEUE)],
   },
   {
     name: 'emitted-call-repeated',
     section: '13.14',
     rule: 'An emitted call that may have been executed is not repeated.',
     patches: [patch(QUEUE, " && thrown.code === 'OVERLOADED'", '')],
-    killers: [test(QUEUE, 'repeats only a call that was not executed: UNKNOWN_OUTCOME, 1 times')],
+    killers: [test(QUEUE)],
   },
   {
     name: 'arguments-hide-state',
     section: '15.2',
     rule: 'An instance whose fields may not be its whole content is no argument.',
     patches: [patch('shared-state/tickets/arguments', ' || hasInheritedMembers(prototype)', '')],
-    killers: [
-      test('shared-state/tickets/arguments', 'cannot be encoded if they contain an instance that inherits a getter'),
-    ],
+    killers: [test('shared-state/tickets/arguments')],
   },
 ];

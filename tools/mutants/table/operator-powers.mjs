@@ -153,61 +153,41 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'One operator has only the rights of a client while the threshold is above 1.',
     patches: [patch('shared-state/changes/lone-operators', 'isOperator: false', 'isOperator: true')],
-    killers: [test('modules/shared-state/lone-operators', 'needs a second operator to set a policy')],
+    killers: [test('modules/shared-state/lone-operators')],
   },
   {
     name: 'lone-operator-resumes',
     section: '16',
     rule: 'One operator cannot resume.',
     patches: [patch('shared-state/changes/lone-operators', ' && this.halts.get(request) === undefined', '')],
-    killers: [
-      test(
-        'modules/shared-state/lone-operators',
-        'can suspend all tickets alone, but cannot lift the suspension alone',
-      ),
-    ],
+    killers: [test('modules/shared-state/lone-operators')],
   },
   {
     name: 'halt-without-cooldown',
     section: '16',
     rule: 'An operator cannot halt alone for a day after a resume.',
     patches: [patch('shared-state/changes/lone-operators', 'leftMs > 0', 'false')],
-    killers: [
-      test(
-        'modules/shared-state/lone-operators',
-        'cannot suspend tickets again until a day after their own previous suspension was lifted',
-      ),
-    ],
+    killers: [test('modules/shared-state/lone-operators')],
   },
   {
     name: 'lone-halts-unlimited',
     section: '16',
     rule: 'One operator sets a limited number of halts.',
     patches: [patch('shared-state/changes/lone-operators', 'own.length < CHANGE_BOUNDS.loneHalts', 'true')],
-    killers: [
-      test(
-        'modules/shared-state/lone-operators',
-        'can suspend only a limited number of ticket kinds one by one, but can still suspend all tickets at once',
-      ),
-    ],
+    killers: [test('modules/shared-state/lone-operators')],
   },
   {
     name: 'resume-approved-before-halt',
     section: '16',
     rule: 'An approval from before a halt does not resume it.',
     patches: [patch('shared-state/changes/effects', 'halt.revision <= revision', 'true')],
-    killers: [
-      test(
-        'modules/shared-state/lone-operators',
-        "cannot lift a suspension of tickets by using a second operator's approval that predates the suspension",
-      ),
-    ],
+    killers: [test('modules/shared-state/lone-operators')],
   },
   {
     name: 'table-hash-without-threshold',
     section: '16',
     rule: 'The table hash covers the threshold.',
     patches: [patch('protocol/epochs/epoch-table-codec', 'writer.u16(operatorThreshold)', 'writer.u16(2)')],
-    killers: [test('protocol/epochs/operators', 'are covered by the configuration hash')],
+    killers: [test('protocol/epochs/operators')],
   },
 ];

@@ -105,7 +105,7 @@ export const OUTCOMES = [
     ],
     killers: [
       seeds(40, ['ballots'], { ballots: { questions: 3, voters: 3, openMs: 200 } }),
-      test('modules/ballots/ballots', 'rejects a vote for a choice out of range'),
+      test('modules/ballots/ballots'),
     ],
   },
   {
@@ -124,12 +124,7 @@ export const OUTCOMES = [
         'equalBytes(publicKey, voters[at]?.key ?? publicKey)',
       ),
     ],
-    killers: [
-      test(
-        'modules/ballots/ballots',
-        "cannot be opened to approve a proposal unless its voter list equals the cluster's list of voting members",
-      ),
-    ],
+    killers: [test('modules/ballots/ballots')],
   },
   {
     name: 'decides-unapproved',

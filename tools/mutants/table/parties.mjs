@@ -4,7 +4,7 @@ import { patch, test } from './build.mjs';
  * @param {string} name
  * @param {string} rule
  * @param {[file: string, find: string, replace: string]} change
- * @param {string} title
+ * @param {string} [title]
  */
 function mutant(name, rule, [file, find, replace], title) {
   const source = file === 'presence' || file.includes('/') ? file : `party/${file}`;
@@ -92,12 +92,11 @@ export const PARTIES = [
     ['party-context', 'origins.indexOf(origins[index]) === index', 'true'],
     "leaves a party that claims its own member's local address out of its context",
   ),
-  mutant(
-    'no-lock',
-    "One command at a time changes a party's directory.",
-    ['presence', 'other === undefined && (await isUp(own.path))', 'true'],
-    'runs concurrent commands one at a time',
-  ),
+  mutant('no-lock', "One command at a time changes a party's directory.", [
+    'presence',
+    'other === undefined && (await isUp(own.path))',
+    'true',
+  ]),
   mutant(
     'token-despite-limits',
     'A client with a role, quota or expiry gets no token and no nkey.',

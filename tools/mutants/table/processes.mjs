@@ -16,12 +16,7 @@ export const PROCESSES = [
     section: '14',
     rule: "The command's descendants are ended with the lock, even if they have cleared their environment.",
     patches: [patch('cli/lock/process-tree', '?.includes(mark) === true', '=== mark')],
-    killers: [
-      test(
-        'cli/lock/supervisor',
-        'finds an orphan with a cleared environment by an inherited file descriptor (on Linux)',
-      ),
-    ],
+    killers: [test('cli/lock/supervisor')],
   },
   {
     name: 'unmarked-child-outlives-signal',
@@ -40,20 +35,20 @@ export const PROCESSES = [
     section: '14',
     rule: 'An argument that is not valid UTF-8 is rejected, so that two different keys never become the same key.',
     patches: [patch('cli/arguments/input-encoding', '?.equals(Buffer.from(argument)) === true', '!== undefined')],
-    killers: [test('cli/arguments/input-encoding', 'is rejected if the character replaces an invalid UTF-8 byte')],
+    killers: [test('cli/arguments/input-encoding')],
   },
   {
     name: 'directory-sync-error-is-ignored',
     section: '6',
     rule: 'A failed directory sync is an error, unless the file system does not support directory syncs.',
     patches: [patch('files/sync-folder', '!isUnsupported(error)', 'false')],
-    killers: [test('storage/platforms', 'throws if the operating system returns the error EIO')],
+    killers: [test('storage/platforms')],
   },
   {
     name: 'reservation-stays-in-drive-cache',
     section: '6',
     rule: "On macOS a reserved number is used only after the drive's cache is flushed.",
     patches: [patch('storage/level', "process.platform !== 'darwin'", "process.platform !== 'aix'")],
-    killers: [test('storage/platforms', "writing a counter also flushes the drive's cache")],
+    killers: [test('storage/platforms')],
   },
 ];

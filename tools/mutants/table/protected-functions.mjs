@@ -99,36 +99,21 @@ export const PROTECTED_FUNCTIONS = [
     patches: [
       patch('client/tickets/await-approval', '!isUnused(ticket)', "!isUnused(ticket) && ticket.state !== 'refused'"),
     ],
-    killers: [
-      test(
-        'client/tickets/await-approval',
-        'reports a rejection with its reason, and does not ask again for the same action',
-      ),
-    ],
+    killers: [test('client/tickets/await-approval')],
   },
   {
     name: 'waiter-takes-another-ticket',
     section: '15',
     rule: 'A shared watch gives each call only its own ticket.',
     patches: [patch('client/tickets/ticket-feeds', 'waiter.id === change.ticket.id', 'true')],
-    killers: [
-      test(
-        'client/tickets/await-approval',
-        'shares its watches among 100 calls, gives each its own ticket, and then ends the watches',
-      ),
-    ],
+    killers: [test('client/tickets/await-approval')],
   },
   {
     name: 'local-setup-replaces-a-policy',
     section: '15',
     rule: 'The local set-up never changes an existing policy.',
     patches: [patch('client/approvals/local-setup', 'name === kind || ', '')],
-    killers: [
-      test(
-        'client/approvals/local-setup',
-        'ensureLocalPolicy creates a policy for a new ticket kind, and never replaces an existing policy',
-      ),
-    ],
+    killers: [test('client/approvals/local-setup')],
   },
   {
     name: 'action-of-another-function',
@@ -269,29 +254,20 @@ export const PROTECTED_FUNCTIONS = [
     section: '15',
     rule: 'A thread that resumes without its context keeps its tickets.',
     patches: [patch('client/frameworks/langchain-calls', '{ thread_id: thread } : fields', 'fields : fields')],
-    killers: [
-      test('client/frameworks/conversation', 'stays the same when a LangGraph thread resumes without its context'),
-    ],
+    killers: [test('client/frameworks/conversation')],
   },
   {
     name: 'run-depends-on-context',
     section: '15',
     rule: 'A run that resumes with another context keeps its tickets.',
     patches: [patch('client/frameworks/openai-agents-calls', 'record ? record.conversation : ', '')],
-    killers: [
-      test('client/frameworks/conversation', 'stays the same when a run of OpenAI Agents resumes with another context'),
-    ],
+    killers: [test('client/frameworks/conversation')],
   },
   {
     name: 'action-reads-stale-list',
     section: '15',
     rule: 'A call sees every equal action that started before it.',
     patches: [patch('client/actions/shared-reads', 'reads.unsent.delete(name);', '')],
-    killers: [
-      test(
-        'client/actions/shared-reads',
-        'concurrent lists share one read, but never a read that was sent before they began',
-      ),
-    ],
+    killers: [test('client/actions/shared-reads')],
   },
 ];

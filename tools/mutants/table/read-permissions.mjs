@@ -1,17 +1,17 @@
 import { patch, test } from './build.mjs';
 
 /**
- * Returns the mutants that one test kills. Each row has a name, a rule, a file, its text and the replacement.
+ * Returns the mutants that one killer detects. Each row has a name, a rule, a file, its text and the replacement.
  *
- * @param {string} spec @param {string} title @param {[string, string, string, string, string][]} rows
+ * @param {import('../types').Killer} killer @param {[string, string, string, string, string][]} rows
  */
-const killedBy = (spec, title, rows) =>
+const killedBy = (killer, rows) =>
   rows.map(([name, rule, ...change]) => ({
     name: `restricted-${name}`,
     section: '17.7',
     rule,
     patches: [patch(...change)],
-    killers: [test(spec, title)],
+    killers: [killer],
   }));
 
 const KEYS = 'shared-state/scopes/keys';
@@ -28,7 +28,7 @@ const VIEWS = 'node/api/state-views';
 
 /** Mutants of the rules for what a restricted client may read. */
 export const READ_PERMISSIONS = [
-  ...killedBy(KEYS, 'reads its own prefix and the namespaces that list it, and no other key', [
+  ...killedBy(test(KEYS, 'reads its own prefix and the namespaces that list it, and no other key'), [
     ['gets-any-key', 'Execution applies the scope.', DISPATCHER, ' ?? scopeRefusal(scope, request)', ''],
     [
       'reads-other-prefixes',
@@ -39,7 +39,7 @@ export const READ_PERMISSIONS = [
     ],
     ['reads-any-namespace', 'The nearest namespace must list the reader.', SPACES, ' && this.lists(nearest, id)', ''],
   ]),
-  ...killedBy(KEYS, 'writes only in its own prefix and where it is a writer', [
+  ...killedBy(test(KEYS, 'writes only in its own prefix and where it is a writer'), [
     [
       'reader-writes',
       'A reader is not a writer.',
@@ -49,15 +49,14 @@ export const READ_PERMISSIONS = [
     ],
   ]),
   ...killedBy(
-    KEYS,
-    'gets the same failure for every request that names a hidden key or lock, whether or not it exists',
+    test(KEYS, 'gets the same failure for every request that names a hidden key or lock, whether or not it exists'),
     [
       ['compares-hidden', 'Comparisons must be in the scope.', REFUSAL, '(txn.if ?? [])', '[]'],
       ['reads-in-else', 'Both branches must be in the scope.', REFUSAL, ', ...(txn.else ?? [])', ''],
       ['hidden-prefix-empty', 'A hidden prefix is an error.', REFUSAL, '.length > 0', '.length >= 0'],
     ],
   ),
-  ...killedBy(KEYS, 'lists and deletes by prefix as if hidden keys were absent', [
+  ...killedBy(test(KEYS, 'lists and deletes by prefix as if hidden keys were absent'), [
     ['lists-past-range', 'A list stops at the end of a range.', 'shared-state/keys', 'to) >= 0', 'to) > 0'],
     [
       'deletes-hidden',
@@ -67,34 +66,34 @@ export const READ_PERMISSIONS = [
       'request.prefix, this.parts.scopes.of(this.parts.scopes.callerOf(undefined))',
     ],
   ]),
-  ...killedBy(KEYS, "does not see other clients' own prefixes through a namespace with the empty prefix", [
+  ...killedBy(test(KEYS, "does not see other clients' own prefixes through a namespace with the empty prefix"), [
     ['root-namespace', 'No namespace covers ~.', SPACES, ", '~']", ']'],
   ]),
-  ...killedBy(KEYS, 'watches and lists only the keys and locks in its scope', [
+  ...killedBy(test(KEYS, 'watches and lists only the keys and locks in its scope'), [
     ['watches-all', 'A watch is filtered.', 'shared-state/history', '!scope.hasChange(change)', 'false'],
     ['lists-all-locks', 'A list of locks is filtered.', STATE, 'names(scope,', 'names(UNRESTRICTED,'],
   ]),
-  ...killedBy(KEYS, 'cannot list clients or changes, and reads only its own quota', [
+  ...killedBy(test(KEYS, 'cannot list clients or changes, and reads only its own quota'), [
     ['open-by-default', 'State operations are closed by default.', REFUSAL, 'restricted === undefined', 'false'],
     ['reads-any-quota', 'Only the own quota is readable.', REFUSAL, '.client === client', '.client'],
     ['watches-changes', "Operators' changes are hidden.", SCOPE, "space === '~halt' && ", ''],
   ]),
-  ...killedBy(KEYS, 'spends its work limit on the ranges of its scope, and not on hidden keys', [
+  ...killedBy(test(KEYS, 'spends its work limit on the ranges of its scope, and not on hidden keys'), [
     ['ranges-are-free', 'Ranges count as work.', SCOPE, 'STEPS.range * readable.length', '0'],
   ]),
-  ...killedBy(KEYS, 'stay when only the writers change, also in a successor', [
+  ...killedBy(test(KEYS, 'stay when only the writers change, also in a successor'), [
     ['readers-not-inherited', 'A successor keeps readers.', 'shared-state/successor-state', "'readers',", ''],
   ]),
-  ...killedBy(KEYS, 'lose their access when they or the namespace are removed', [
+  ...killedBy(test(KEYS, 'lose their access when they or the namespace are removed'), [
     ['readers-remain', 'Readers end with their namespace.', SPACES, 'writers === null || ', ''],
   ]),
-  ...killedBy(KEYS, 'lose the keys of a nested namespace as soon as it is created', [
+  ...killedBy(test(KEYS, 'lose the keys of a nested namespace as soon as it is created'), [
     ['stale-ranges', 'Lists use the current namespaces.', SPACES, 'this.ranges = undefined;', ''],
   ]),
-  ...killedBy(KEYS, 'is filtered by the recorded role of that client, also after its revocation', [
+  ...killedBy(test(KEYS, 'is filtered by the recorded role of that client, also after its revocation'), [
     ['unordered-unfiltered', 'Unordered reads are filtered.', SCOPES, 'isRestricted: true', 'isRestricted: false'],
   ]),
-  ...killedBy(KEYS, 'is not dated before the last change of a namespace, a policy or the role', [
+  ...killedBy(test(KEYS, 'is not dated before the last change of a namespace, a policy or the role'), [
     ['since-ignores-role', '`since` covers the role.', SCOPES, 'client?.revision ?? 0', '0'],
     [
       'since-ignores-namespace',
@@ -111,31 +110,31 @@ export const READ_PERMISSIONS = [
       'changesReadRules: false',
     ],
   ]),
-  ...killedBy(KEYS, 'is not dated before a namespace changed, if the member has restarted since', [
+  ...killedBy(test(KEYS, 'is not dated before a namespace changed, if the member has restarted since'), [
     ['since-forgotten', '`since` survives a restart.', STATE, 'state.scopes.lastRuleChange = revision;', ''],
   ]),
-  ...killedBy(KEYS, 'dates a full page by the next visible key, and not by a hidden one', [
+  ...killedBy(test(KEYS, 'dates a full page by the next visible key, and not by a hidden one'), [
     ['since-of-hidden-key', '`more` depends on a visible key.', STATE, 'true }, scope)', 'true }, UNRESTRICTED)'],
   ]),
-  ...killedBy(KEYS, 'has another digest than the same read for anybody else', [
+  ...killedBy(test(KEYS, 'has another digest than the same read for anybody else'), [
     ['reader-unsigned', 'Members sign the reader.', 'shared-state/reads/statement', ', ...readerField(reader)', ''],
   ]),
-  ...killedBy(TICKETS, 'stays visible only to the restricted clients that acted on it, after its policy lists others', [
+  ...killedBy(test(TICKETS), [
     ['removed-approver', 'The current policy must list the reader.', SCOPE, ' || !this.actsUnder(current)', ''],
     ['added-approver', "The ticket's policy must list the reader.", SCOPE, 'policies.recordedIn(ticket)', 'current'],
     ['versions-confused', 'Each policy version is checked.', SCOPE, ' ${ticket.policy_version}', ''],
   ]),
-  ...killedBy(TICKETS, 'looks absent to a restricted client that takes no part in it', [
+  ...killedBy(test(TICKETS), [
     ['gets-any-ticket', 'A hidden ticket is unknown.', HANDLER, ' || !scope.hasTicket(ticket)', ''],
     ['lists-any-ticket', 'A hidden ticket is not listed.', HANDLER, 'list(request, scope)', 'list(request)'],
     ['watches-any-ticket', 'A hidden ticket is not watched.', SCOPE, 'return this.hasTicket(', 'return Boolean('],
   ]),
-  ...killedBy(TICKETS, 'keeps its key while it is hidden in protocol 4, and does not confirm guessed arguments', [
+  ...killedBy(test(TICKETS), [
     ['finds-any-ticket', 'A hidden ticket is not found.', HANDLER, ' && scope.hasTicket(found)', ''],
     ['asks-for-hidden', '`ask` returns no hidden ticket.', HANDLER, 'scope.hasTicket(known)', 'true'],
     ['replaces-hidden', 'A hidden ticket keeps its key.', HANDLER, '!isReplaceable(known, time)', 'false'],
   ]),
-  ...killedBy(TICKETS, 'a restricted client sees only the policies, budgets and halts that concern it', [
+  ...killedBy(test(TICKETS), [
     ['gets-any-policy', 'A hidden policy is unknown.', HANDLER, ' || !scope.hasPolicy(policy)', ''],
     ['lists-any-policy', 'A hidden policy is not listed.', HANDLER, 'request.after, scope', 'request.after'],
     ['error-names-policy', 'No failure names a hidden policy.', HANDLER, ' && scope.hasPolicy(policy)', ''],
@@ -143,16 +142,16 @@ export const READ_PERMISSIONS = [
     ['reads-agent-halts', 'Halts of other agents are hidden.', SCOPE, 'name === this.client', 'true'],
     ['reads-kind-halts', 'Halts of other kinds are hidden.', SCOPE, ' && this.hasPolicy(policy)', ''],
   ]),
-  ...killedBy(ROUTES, 'omits what a reader finds on the same route', [
+  ...killedBy(test(ROUTES, 'omits what a reader finds on the same route'), [
     ['local-unfiltered', 'Local reads are filtered.', ROUTES, 'resultFor(reader', 'resultFor(undefined'],
     ['view-unchecked', 'Views of locks check the scope.', ROUTES, 'scopeOf(reader)', 'scopeOf(undefined)'],
     ['latest-unfiltered', 'Unsigned reads are filtered.', 'node/api/reads-api', 'randomBytes, reader', 'randomBytes'],
     ['lists-namespaces', 'Namespaces are filtered.', VIEWS, 'scope.hasName(prefix)', 'true'],
   ]),
-  ...killedBy(ROUTES, "shows neither other clients' leases nor the shares of the parties", [
+  ...killedBy(test(ROUTES, "shows neither other clients' leases nor the shares of the parties"), [
     ['lists-leases', 'Leases are filtered.', VIEWS, 'owner === reader', 'true'],
   ]),
-  ...killedBy(ROUTES, 'is filtered also if a read must be ordered', [
+  ...killedBy(test(ROUTES, 'is filtered also if a read must be ordered'), [
     [
       'gateway-reads',
       'The gateway does not read for the client.',
@@ -161,7 +160,7 @@ export const READ_PERMISSIONS = [
       'true',
     ],
   ]),
-  ...killedBy(ROUTES, 'is a refusal for a Merkle proof of its own key, and on a route that cannot filter', [
+  ...killedBy(test(ROUTES, 'is a refusal for a Merkle proof of its own key, and on a route that cannot filter'), [
     ['gets-proof', 'Merkle proofs are closed.', 'node/api/state-api', 'reader !== undefined', 'false'],
     [
       'uses-any-route',
@@ -171,10 +170,10 @@ export const READ_PERMISSIONS = [
       'true',
     ],
   ]),
-  ...killedBy(ROUTES, 'is signed only for a question that names this client as the reader', [
+  ...killedBy(test(ROUTES, 'is signed only for a question that names this client as the reader'), [
     ['names-another', 'The reader must be the caller.', ROUTES, 'named !== caller', 'named === undefined'],
   ]),
-  ...killedBy(ROUTES, 'is a refusal for an envelope with a request that acts for anybody else', [
+  ...killedBy(test(ROUTES, 'is a refusal for an envelope with a request that acts for anybody else'), [
     [
       'mixed-envelope',
       'Every request must act for the caller.',
@@ -183,7 +182,7 @@ export const READ_PERMISSIONS = [
       'requests.some(',
     ],
   ]),
-  ...killedBy(ROUTES, 'does not name the holder of a lock that became hidden while the client waited', [
+  ...killedBy(test(ROUTES, 'does not name the holder of a lock that became hidden while the client waited'), [
     [
       'stale-lock-wait',
       'The scope applies after a wait.',
@@ -192,7 +191,7 @@ export const READ_PERMISSIONS = [
       'waited.',
     ],
   ]),
-  ...killedBy('client/state/watch', 'rejects changes that members have filtered for another reader', [
+  ...killedBy(test('client/state/watch'), [
     [
       'watch-of-another',
       'Members sign the reader of a watch.',
@@ -201,10 +200,10 @@ export const READ_PERMISSIONS = [
       '{ answer, question: { ...question, reader: null } }',
     ],
   ]),
-  ...killedBy(ROUTES, 'receives no events, and cannot subscribe to them', [
+  ...killedBy(test(ROUTES, 'receives no events, and cannot subscribe to them'), [
     ['subscribes', 'Events are closed.', 'node/live/conversation', 'wanted.events.length > 0', 'false'],
   ]),
-  ...killedBy(ROUTES, 'gets filtered watches, which end when the client loses its access', [
+  ...killedBy(test(ROUTES, 'gets filtered watches, which end when the client loses its access'), [
     [
       'socket-unfiltered',
       'Watch frames are filtered.',
@@ -213,7 +212,7 @@ export const READ_PERMISSIONS = [
       'undefined',
     ],
   ]),
-  ...killedBy(ROUTES, 'the metrics name budgets only to readers while a restricted client is admitted', [
+  ...killedBy(test(ROUTES, 'the metrics name budgets only to readers while a restricted client is admitted'), [
     [
       'scrapes-anonymously',
       'Public metrics name no budget.',

@@ -121,127 +121,77 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'Revisions exceed those of every earlier swarm.',
     patches: [patch('shared-state/successor-state', 'stoppedAt * 1000', '2 ** 40')],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'issues higher store revisions than a cluster that was restored from the same snapshot earlier',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-keeps-leased-keys',
     section: '7.13',
     rule: 'Keys end with their leases.',
     patches: [patch('shared-state/successor-state', 'isLeased || ', '')],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'keeps permanent keys, access rules and limits, but drops all leases and the keys and locks attached to them',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-keeps-all-spaces',
     section: '7.13',
     rule: 'Leases, locks and pending changes are not inherited.',
     patches: [patch('shared-state/successor-state', ' || !inherited.has(storageKey[0])', '')],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'keeps permanent keys, access rules and limits, but drops all leases and the keys and locks attached to them',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-forgets-ticket-keys',
     section: '7.13',
     rule: 'A finished ticket does not run again.',
     patches: [patch('shared-state/successor-state', "'ticketKey',", '')],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'returns the existing ticket, instead of a new one, when a client repeats a request that the old cluster completed',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-continues-watches',
     section: '7.13',
     rule: 'A watcher of the old swarm reads the state again.',
     patches: [patch('shared-state/successor-state', 'history.compacted = store.revision;', '')],
-    killers: [test('shared-state/successor-state', 'cannot resume a watch from a revision of the old cluster')],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-keeps-grants',
     section: '7.13',
     rule: 'Every open ticket becomes unsure.',
     patches: [patch('shared-state/tickets/inherit', "ticket.state === 'unsure'", "ticket.state !== 'started'")],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'leaves it to an operator to record the outcome of a ticket that was unfinished in the snapshot (ticket state: granted)',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-reserves-nothing',
     section: '7.13',
     rule: 'Every unsure ticket reserves its cost.',
     patches: [patch('shared-state/tickets/inherit', 'budgets.reserve(ticket, time);', '')],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'leaves it to an operator to record the outcome of a ticket that was unfinished in the snapshot (ticket state: asked)',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-settles-early',
     section: '7.13',
     rule: "No ticket is settled while the old swarm's receipt may be valid.",
     patches: [patch('shared-state/tickets/inherit', ' + policies.recordedIn(ticket).receipt_ms', '')],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'leaves it to an operator to record the outcome of a ticket that was unfinished in the snapshot (ticket state: granted)',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-not-halted',
     section: '7.13',
     rule: 'A successor starts halted.',
     patches: [patch('shared-state/tickets/inherit', 'haltAll(parts);', '')],
-    killers: [
-      test(
-        'shared-state/successor-state',
-        'rejects ticket requests at first, with a warning that actions requested after the snapshot could run twice',
-      ),
-    ],
+    killers: [test('shared-state/successor-state')],
   },
   {
     name: 'successor-store-by-own-id',
     section: '7.13',
     rule: 'Ticket stores keep the id of the first swarm.',
     patches: [patch('client/tickets/with-ticket', 'tickets.originId', 'tickets.swarmId')],
-    killers: [
-      test(
-        'client/tickets/successor-store',
-        'withTicket returns the stored result instead of repeating an approved action after the cluster id has changed',
-      ),
-    ],
+    killers: [test('client/tickets/successor-store')],
   },
   {
     name: 'successor-restarts-from-snapshot',
     section: '7.13',
     rule: 'A member keeps the state that it has stored.',
     patches: [patch('node/member/initial-state', 'recovered.state ?? ', '')],
-    killers: [
-      test(
-        'node/member/initial-state',
-        'restarts from its own newer saved state rather than from the snapshot, even before its first stable checkpoint',
-      ),
-    ],
+    killers: [test('node/member/initial-state')],
   },
   {
     name: 'succession-by-one-operator',

@@ -6,28 +6,27 @@ const KEYS = 'node/access/known-keys';
 const PARTY = 'provisioning/clients/clients';
 const REPLACED = 'provisioning/clients/replaced-keys';
 const WITHDRAW = 'provisioning/clients/withdraw-credentials';
-const WRONG_ID = 'begins no action with no client id, and names the right one';
 const OLD_TOKEN = 'withdraws the token and nkey of the old key, and issues others for the new one';
 
-/** @type {[name: string, rule: string, change: [string, string, string], killer: [string, string]][]} */
+/** @type {[name: string, rule: string, change: [string, string, string], killer: [spec: string, title?: string]][]} */
 const ROWS = [
   [
     'new-key-acts-before-change',
     'A key that names a client sends no request before the operators have applied the change.',
     [CHECK, 'client === null && id !== keyId', 'false'],
-    [CHECK, 'sends no write before the change is applied, and works afterwards without a new connection'],
+    [CHECK],
   ],
   [
     'new-key-acts-under-wrong-id',
     'A client begins no action unless it knows the id under which members record it.',
     [CHECK, 'client !== null && client.id !== id', 'false'],
-    [CHECK, WRONG_ID],
+    [CHECK],
   ],
   [
     'ticket-starts-under-wrong-id',
     'An executor checks its id before it starts a ticket.',
     [CHECK, "'ask', 'start'", "'ask'"],
-    [CHECK, WRONG_ID],
+    [CHECK],
   ],
   [
     'old-key-keeps-connections',

@@ -14,16 +14,14 @@ export const SANDBOX_VERSIONS = [
     section: '19.4',
     rule: 'A pending deployment evicts no deployed module.',
     patches: [patch('sandbox/quickjs-sandbox', '!keys.has(key)', 'false')],
-    killers: [test('sandbox/quickjs-sandbox', 'keeps the deployed modules while others are inspected')],
+    killers: [test('sandbox/quickjs-sandbox')],
   },
   {
     name: 'sandbox-version-not-kept',
     section: '19.4',
     rule: 'An application keeps its version of the sandbox.',
     patches: [patch('shared-state/applications/sandbox', 'before !== undefined', 'false')],
-    killers: [
-      test('shared-state/applications/sandbox-version', 'stays through upgrades until a deployment names another'),
-    ],
+    killers: [test('shared-state/applications/sandbox-version')],
   },
   {
     name: 'sandbox-refusal-can-be-caught',
@@ -60,19 +58,14 @@ export const SANDBOX_VERSIONS = [
     section: '19.4',
     rule: 'Members of protocol 4 decode no request above 192 KiB.',
     patches: [patch('protocol/limits', 'hasSandboxVersions(table)', 'true')],
-    killers: [
-      test(
-        'protocol/log/shared-state',
-        'have a different size limit than general-purpose requests (category "state": 196608 bytes)',
-      ),
-    ],
+    killers: [test('protocol/log/shared-state')],
   },
   {
     name: 'sandbox-any-request-is-large',
     section: '19.4',
     rule: 'Only a deployment may exceed 192 KiB.',
     patches: [patch('shared-state/read-request', 'bytes.length > max', 'false')],
-    killers: [test('shared-state/applications/sandbox-version', 'only a deployment may use the larger request size')],
+    killers: [test('shared-state/applications/sandbox-version')],
   },
   {
     name: 'sandbox-bigint-comparison-wrong',
@@ -112,6 +105,6 @@ export const SANDBOX_VERSIONS = [
     section: '19.4',
     rule: 'A member loads the deployed modules of a new state.',
     patches: [patch('node/state/member-state', 'view.preloadApps();', '')],
-    killers: [test('node/state/member-state', 'loads the modules of a state once, when it first sees that state')],
+    killers: [test('node/state/member-state')],
   },
 ];

@@ -62,18 +62,13 @@ export const SIGNATURES = [
         'new Uint8Array(0),',
       ),
     ],
-    killers: [
-      test(
-        'protocol/epochs/genesis',
-        'the swarm (cluster) id is a hash of the name, random value and member table in the genesis file',
-      ),
-    ],
+    killers: [test('protocol/epochs/genesis')],
   },
   {
     name: 'attacks-any-swarm',
     section: '2.3',
     rule: '`concordat lab attack` runs only against a local swarm.',
     patches: [patch('lab/attack/local-attack', 'if (genesis.local !== true) {', 'if (genesis.swarm === undefined) {')],
-    killers: [test('cli/commands/lab/attack', 'refuses to run when given a swarm that is not local')],
+    killers: [test('cli/commands/lab/attack')],
   },
 ];

@@ -20,28 +20,28 @@ export const SLOW_LEADERS = [
     patches: [
       patch('member/lateness', 'Math.max(0, this.ms - this.forgivenShare * Math.max(0, at - this.at))', 'this.ms'),
     ],
-    killers: [test('pbft/leader-pace', 'forgets rare pauses')],
+    killers: [test('pbft/leader-pace')],
   },
   {
     name: 'own-work-blames-leader',
     section: '3.8',
     rule: 'The time in which a backup works does not count against the leader.',
     patches: [patch('pbft/leader-pace', '(isExceeded ?', '(true ?')],
-    killers: [test('pbft/leader-pace', 'accepts delays during which it works itself')],
+    killers: [test('pbft/leader-pace')],
   },
   {
     name: 'filler-excuses-leader',
     section: '3.8',
     rule: 'Batches that overtake a request do not excuse its wait.',
     patches: [patch('pbft/leader-pace', '(isExceeded ?', '(false ?')],
-    killers: [test('pbft/leader-pace', 'complains if many full batches overtake its request, even while it works')],
+    killers: [test('pbft/leader-pace')],
   },
   {
     name: 'distance-unbounded',
     section: '3.8',
     rule: "The allowance for a leader's distance is bounded.",
     patches: [patch('member/timeouts', 'DISTANCE_SHARE_MAX * this.progressMs', 'Infinity')],
-    killers: [test('pbft/leader-pace', 'complains about a leader that imitates an excessive distance')],
+    killers: [test('pbft/leader-pace')],
   },
   {
     name: 'complaint-not-announced',
@@ -93,18 +93,14 @@ export const SLOW_LEADERS = [
     section: '3.8',
     rule: 'An envelope belongs to the backlog of each member that relays it.',
     patches: [patch('consensus/pool', 'if (known.origin !== origin)', 'if (false)')],
-    killers: [
-      test('consensus/pool', "has another member's envelope even if the member with the backlog relayed it first"),
-    ],
+    killers: [test('consensus/pool')],
   },
   {
     name: 'failed-view-restores-time',
     section: '4.6',
     rule: 'A failed view does not reduce the lateness of its leaders.',
     patches: [patch('hotstuff/view-pace', 'hasSucceeded || delayMs > 0', 'true')],
-    killers: [
-      test('hotstuff/view-pace', 'restores the time once their views succeed on time, but not if they fail early'),
-    ],
+    killers: [test('hotstuff/view-pace')],
   },
   {
     name: 'slow-views-not-shortened',

@@ -35,7 +35,7 @@ export const SLOW_SUPPLIERS = [
     section: '10',
     rule: 'At least f + 1 suppliers are asked for parts at a time.',
     patches: [patch(REQUESTS, 'Math.max(REQUESTS_MAX, this.faultsMax + 1)', 'REQUESTS_MAX')],
-    killers: [test(REQUESTS, 'go to f + 1 peers at a time, so that at least one is honest')],
+    killers: [test(REQUESTS)],
   },
   {
     name: 'slow-state-never-left',

@@ -9,29 +9,27 @@ export const STATE_COMMANDS = [
     patches: [
       patch('cli/lock/supervisor', 'mark !== undefined && !isDone', 'orders.termAtMs === 0 && mark !== undefined'),
     ],
-    killers: [
-      test('cli/lock/supervisor', 'terminates the command and its children when the lock-holding process exits'),
-    ],
+    killers: [test('cli/lock/supervisor')],
   },
   {
     name: 'command-never-killed',
     section: '14',
     rule: 'A command that ignores SIGTERM is killed, together with its children.',
     patches: [patch('cli/lock/process-tree', "this.signalAll('SIGKILL')", "this.signalAll('SIGTERM')")],
-    killers: [test('cli/lock/supervisor', 'sends SIGKILL to a command that ignores SIGTERM')],
+    killers: [test('cli/lock/supervisor')],
   },
   {
     name: 'command-killed-after-its-lease',
     section: '14',
     rule: 'A command that runs under a lock is killed before any member can report its lease as expired.',
     patches: [patch('cli/lock/run-held', '- Math.min(ttlMs / 20, MARGIN_MS_MAX)', '+ ttlMs / 5')],
-    killers: [test('cli/lock/supervisor', "fall before the expiry of the lock's lease (lease duration: 10000 ms)")],
+    killers: [test('cli/lock/supervisor')],
   },
   {
     name: 'export-of-several-revisions',
     section: '14',
     rule: 'An export contains the keys as of a single revision.',
     patches: [patch('cli/state/listing', 'if (change.revision > revision) break;', '')],
-    killers: [test('cli/state/listing', 'is consistent at one revision despite writes between pages')],
+    killers: [test('cli/state/listing')],
   },
 ];

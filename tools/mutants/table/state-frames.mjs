@@ -19,7 +19,7 @@ export const STATE_FRAMES = [
     section: '14',
     rule: 'A WebSocket watch continues from the revision at which its last frame ended.',
     patches: [patch('node/live/state-watches', 'watch.after = found.revision', 'watch.after = view.revision')],
-    killers: [test('node/live/state-watches', 'deliver each change exactly once despite writes during catch-up')],
+    killers: [test('node/live/state-watches')],
   },
   {
     name: 'socket-watch-hides-gap',
@@ -32,6 +32,6 @@ export const STATE_FRAMES = [
         'view.changes({ ...question, after: Math.max(after, view.usage.compacted) })',
       ),
     ],
-    killers: [test('node/live/state-watches', 'fail with COMPACTED instead of skipping compacted changes')],
+    killers: [test('node/live/state-watches')],
   },
 ];

@@ -7,12 +7,7 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A write with `if_revision` succeeds only if the key has that revision.',
     patches: [patch('shared-state/keys', 'wanted !== undefined && wanted !== found', 'false')],
-    killers: [
-      test(
-        'shared-state/keys',
-        'leaves the store unchanged if it fails or has nothing to write (case: update with a wrong revision)',
-      ),
-    ],
+    killers: [test('shared-state/keys')],
   },
   {
     name: 'transaction-in-part',
@@ -21,54 +16,49 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/transaction', 'keys.refusal(caller, writes)', 'keys.refusal(caller, writes.slice(0, 1))'),
     ],
-    killers: [test('shared-state/keys', 'applies none of its writes if one of its steps fails (error: NOT_PERMITTED)')],
+    killers: [test('shared-state/keys')],
   },
   {
     name: 'state-without-limit',
     section: '14',
     rule: "A client's request cannot make the state exceed its limits.",
     patches: [patch('shared-state/keys', 'store.lackOfRoom(bytes, keys) ?? ', '')],
-    killers: [
-      test(
-        'shared-state/keys',
-        'allow a request that exactly reaches a limit, and reject one that exceeds it (keys, 4 needed by {"op":"put","key":"c","value":"v"})',
-      ),
-    ],
+    killers: [test('shared-state/keys')],
   },
   {
     name: 'request-in-two-writings',
     section: '14',
     rule: 'A request must be in canonical JSON, so that it has only one encoding.',
     patches: [patch('shared-state/read-request', 'canonicalJson(json) === written', "canonicalJson(json) !== ''")],
-    killers: [test('shared-state/read-request', 'is rejected if it has a duplicate field')],
+    killers: [test('shared-state/read-request')],
   },
   {
     name: 'namespace-open-to-all',
     section: '14',
     rule: 'Only the listed writers may write in a namespace.',
     patches: [patch('shared-state/namespaces', 'this.writers.get(nearest)?.has(id) === true', "id !== ''")],
-    killers: [test('shared-state/permissions', 'rejects a write in a namespace by an unlisted client')],
+    killers: [test('shared-state/permissions')],
   },
   {
     name: 'own-prefix-open-to-all',
     section: '14',
     rule: 'Only the client with that id may write under `~<id>/`.',
     patches: [patch('shared-state/namespaces', 'name.startsWith(`~${id}/`)', "name.includes('/')")],
-    killers: [test('shared-state/permissions', "rejects a write under another client's private prefix")],
+    killers: [test('shared-state/permissions')],
   },
   {
     name: 'limits-set-by-anybody',
     section: '14',
     rule: 'Only operators set limits and namespaces.',
     patches: [patch('shared-state/operations/permission', 'return caller.isOperator ?', 'return true ?')],
-    killers: [test('shared-state/permissions', 'rejects set_limits from a client')],
+    killers: [test('shared-state/permissions')],
   },
   {
     name: 'delegation-for-anybody',
     section: '14',
     rule: 'A delegation is valid only for the client that it names.',
     patches: [patch('shared-state/callers', '`${delegate} ${as.key} ${as.signature}`', '`${as.key} ${as.signature}`')],
-    killers: [test('shared-state/permissions', 'rejects a delegation to another client')],
+    killers: [test('shared-state/permissions')],
   },
   {
     name: 'lease-of-another-used',
@@ -77,14 +67,14 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/leases', 'if (isOwner(caller, { id: owner, party })) return', "if (caller.id !== '') return"),
     ],
-    killers: [test('shared-state/permissions', "rejects the revocation of another client's lease")],
+    killers: [test('shared-state/permissions')],
   },
   {
     name: 'word-on-another-renewal',
     section: '14',
     rule: "A member's expiry vote counts only for the renewal that it names.",
     patches: [patch('shared-state/leases', 'lease?.renewals !== renewals', 'lease === undefined')],
-    killers: [test('shared-state/leases', 'ignores expiry votes for an earlier renewal')],
+    killers: [test('shared-state/leases')],
   },
   {
     name: 'words-outlive-a-renewal',
@@ -93,14 +83,14 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/leases', 'renewals: lease.renewals + 1, expiredBy: []', 'renewals: lease.renewals + 1'),
     ],
-    killers: [test('shared-state/leases', 'discards its expiry votes when it is renewed')],
+    killers: [test('shared-state/leases')],
   },
   {
     name: 'words-outlive-an-epoch',
     section: '14',
     rule: 'The expiry votes that end a lease must all come from one epoch.',
     patches: [patch('shared-state/expiry', 'votes.epoch === epoch ? votes.expiredBy : []', 'votes.expiredBy')],
-    killers: [test('shared-state/leases', 'discards expiry votes of an earlier epoch')],
+    killers: [test('shared-state/leases')],
   },
   {
     name: 'renewal-not-counted-anew',
@@ -113,7 +103,7 @@ export const STATE_RULES = [
         'if (known !== undefined) return known;',
       ),
     ],
-    killers: [test('shared-state/lease-clock', 'restarts when the lease is renewed')],
+    killers: [test('shared-state/lease-clock')],
   },
   {
     name: 'lock-for-one-more',
@@ -126,44 +116,35 @@ export const STATE_RULES = [
         'if (claims.length <= permits) this.grantTo(',
       ),
     ],
-    killers: [test('shared-state/leases', 'has as many holders as permits')],
+    killers: [test('shared-state/leases')],
   },
   {
     name: 'history-with-a-gap',
     section: '14',
     rule: 'A watcher is notified if changes that it has not received were compacted.',
     patches: [patch('shared-state/history', 'after < this.compacted', 'after + 1 < this.compacted')],
-    killers: [
-      test('shared-state/history', 'treats a whole revision as compacted once any of its changes has been discarded'),
-    ],
+    killers: [test('shared-state/history')],
   },
   {
     name: 'revision-told-in-part',
     section: '14',
     rule: 'A watch response contains either all changes of a revision or none.',
     patches: [patch('shared-state/history', 'revision > reached && (resultBytes', '(resultBytes')],
-    killers: [
-      test(
-        'shared-state/history',
-        'keeps all changes of one revision on the same page when it paginates a large response',
-      ),
-    ],
+    killers: [test('shared-state/history')],
   },
   {
     name: 'work-without-a-budget',
     section: '14',
     rule: 'The work of executing one envelope is bounded.',
     patches: [patch('shared-state/work-limit', ' && spent.steps <= max.steps', '')],
-    killers: [
-      test('shared-state/work-limit', 'runs out at the same request on a restarted member as on one that kept running'),
-    ],
+    killers: [test('shared-state/work-limit')],
   },
   {
     name: 'expiry-put-off',
     section: '14',
     rule: 'The work limit never delays the renewal or the expiry of a lease.',
     patches: [patch('shared-state/work-limit', '.unmetered', ".unmetered && request.op !== 'expire'")],
-    killers: [test('shared-state/work-limit', 'does not apply to requests that renew or expire leases')],
+    killers: [test('shared-state/work-limit')],
   },
   {
     name: 'answer-of-one-believed',
@@ -176,7 +157,7 @@ export const STATE_RULES = [
         'attestations.filter((each) => attesterOf(basis, bytes, each) !== undefined).length > committee.f',
       ),
     ],
-    killers: [test('shared-state/attestation', 'are counted once per member')],
+    killers: [test('shared-state/attestation')],
   },
   {
     name: 'state-request-executed-twice',
@@ -189,31 +170,21 @@ export const STATE_RULES = [
         "if (outcome === OUTCOMES.decided || request.category === 'state') outcome = this.applyMetered(",
       ),
     ],
-    killers: [test('modules/shared-state/module', 'skips a request that has a used nonce or has expired')],
+    killers: [test('modules/shared-state/module')],
   },
   {
     name: 'pages-of-another-state',
     section: '14',
     rule: 'A state is restored only with the pages that match its root digest.',
     patches: [patch('consensus/modules/module-states', 'version?.digest !== pages', 'version === undefined')],
-    killers: [
-      test(
-        'modules/shared-state/module',
-        "cannot be restored from saved state if the store's Merkle tree is missing or outdated",
-      ),
-    ],
+    killers: [test('modules/shared-state/module')],
   },
   {
     name: 'pages-beside-the-digest',
     section: '14',
     rule: 'The state digest covers the root of the page tree.',
     patches: [patch('protocol/messages/state-chunks', ', ...beside);', ');')],
-    killers: [
-      test(
-        'protocol/log/shared-state',
-        'rejects an offered snapshot that does not match its checkpoint certificate (the offer has another root)',
-      ),
-    ],
+    killers: [test('protocol/log/shared-state')],
   },
   {
     name: 'state-in-protocol-1',
@@ -226,19 +197,14 @@ export const STATE_RULES = [
         'false',
       ),
     ],
-    killers: [
-      test(
-        'protocol/log/shared-state',
-        'are rejected in protocol version 1 and accepted in version 2 (version 1, error: malformed)',
-      ),
-    ],
+    killers: [test('protocol/log/shared-state')],
   },
   {
     name: 'state-whole-without-pages',
     section: '14',
     rule: 'A transferred state is installed only after all its pages have arrived.',
     patches: [patch('member/transfer/state-parts', ' && this.tree?.isWhole !== false', '')],
-    killers: [test('member/transfer/state-parts', 'is incomplete while tree nodes are missing')],
+    killers: [test('member/transfer/state-parts')],
   },
   {
     name: 'pages-not-synced',
@@ -334,9 +300,7 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A member measures a ttl with a monotonic clock.',
     patches: [patch('node/state/member-state', 'nowMs: this.ports.monotonicMs()', 'nowMs: Date.now()')],
-    killers: [
-      test('node/state/member-state', "measures a lease's TTL with the monotonic clock, ignoring wall clock changes"),
-    ],
+    killers: [test('node/state/member-state')],
   },
   {
     name: 'attester-believed',
@@ -386,13 +350,13 @@ export const STATE_RULES = [
     section: '14.3',
     rule: 'Decoding a request, key or value keeps a leading U+FEFF.',
     patches: [patch('protocol/utf8', 'ignoreBOM: true', 'ignoreBOM: false')],
-    killers: [test('protocol/utf8', 'keeps a byte order mark at the start of a text')],
+    killers: [test('protocol/utf8')],
   },
   {
     name: 'unpaired-surrogate-counts-three-bytes',
     section: '14.3',
     rule: 'All releases compute the same size for an invalid text, and so sign the same error.',
     patches: [patch('protocol/utf8', ' && !LONE_SURROGATE.test(text)', '')],
-    killers: [test('protocol/utf8', 'counts an unpaired surrogate as two bytes in a text of any length')],
+    killers: [test('protocol/utf8')],
   },
 ];

@@ -1,6 +1,6 @@
 import { patch, test } from './build.mjs';
 
-/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[spec: string, title?: string]} killer */
 const mutant = (name, rule, [file, find, replace], [spec, title]) => ({
   name,
   section: '14.5',
@@ -43,10 +43,7 @@ export const STATE_WAITING = [
     'saved-time-of-other-renewal',
     "A lease's saved elapsed time applies only to the renewal for which it was measured.",
     ['shared-state/lease-clock', 'savedRenewals === renewals ? elapsedMs : 0', 'elapsedMs'],
-    [
-      'shared-state/lease-clock',
-      'resumes from the saved elapsed time after a restart, unless that time was saved for a different renewal of the lease',
-    ],
+    ['shared-state/lease-clock'],
   ),
   mutant(
     'ttl-starts-again',
@@ -56,25 +53,25 @@ export const STATE_WAITING = [
       'new LeaseVoter(ports.identity.nodeId, randomUUID(), ports.savedTimes.restored)',
       'new LeaseVoter(ports.identity.nodeId, randomUUID())',
     ],
-    ['node/state/member-state', "resumes a lease's TTL countdown after a crash, without counting the downtime"],
+    ['node/state/member-state'],
   ),
   mutant(
     'saved-time-unchecked',
     'A member loads saved lease times only from an intact file of its own swarm.',
     ['storage/counters/lease-times', '`${FORMAT} ${this.swarmId}`', 'FORMAT'],
-    ['storage/counters/lease-times', 'is rejected if it was copied from another cluster'],
+    ['storage/counters/lease-times'],
   ),
   mutant(
     'ttl-lease-revoked-in-use',
     '`put --ttl` does not revoke a lease that other keys or locks use.',
     [TTL_LEASES, ' && leases[0].attached === 1', ''],
-    [TTL_LEASES, "are cleaned up without revoking an application's lease or a lease that another key uses"],
+    [TTL_LEASES],
   ),
   mutant(
     'ttl-lease-revoked-unsigned',
     '`put --ttl` revokes a lease only after a signed read shows that the key no longer uses the lease.',
     [TTL_LEASES, 'entry?.lease !== holder.lease && ', ''],
-    [TTL_LEASES, 'are not revoked when one member falsely reports them as unused'],
+    [TTL_LEASES],
   ),
   mutant(
     'client-believes-future-revision',
@@ -84,10 +81,7 @@ export const STATE_WAITING = [
       'throw new UnreachableError(`a member has not reached revision ${revision}`, { cause: thrown });',
       '',
     ],
-    [
-      'client/state/reached',
-      'a watch keeps retrying while all members falsely claim that its start revision does not exist yet',
-    ],
+    ['client/state/reached'],
   ),
   mutant(
     'future-cursor-without-quorum',

@@ -50,23 +50,13 @@ export const SUSPENSION = [
     section: '14',
     rule: 'The supervisor of a command counts a suspension against its deadlines.',
     patches: [patch('cli/lock/supervisor', 'ageMs(moment) - awakeMs()', '0')],
-    killers: [
-      test(
-        'cli/lock/supervisor',
-        'kills the command without a grace period if its deadlines passed while the machine was suspended',
-      ),
-    ],
+    killers: [test('cli/lock/supervisor')],
   },
   {
     name: 'command-outlives-lock-unreported',
     section: '14',
     rule: 'A command that exits after its lock was lost does not count as successful.',
     patches: [patch('cli/lock/run-held', '= isLostEarly()', '= false')],
-    killers: [
-      test(
-        'cli/lock/run-held',
-        'reports a lock that was lost during a suspension, even if the command exits before it can be stopped',
-      ),
-    ],
+    killers: [test('cli/lock/run-held')],
   },
 ];

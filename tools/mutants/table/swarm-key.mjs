@@ -2,8 +2,6 @@ import { patch, test } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
-const agreement = (/** @type {string} */ title) => test('modules/swarm-key/key-agreement', title);
-
 /**
  * Mutants of the rules for the swarm key: which members hold shares, how the key is certified, and what it signs.
  *
@@ -21,7 +19,7 @@ export const SWARM_KEY = [
         'member !== undefined ? member',
       ),
     ],
-    killers: [agreement('rejects a dealing from an isolated member')],
+    killers: [test('modules/swarm-key/key-agreement')],
   },
   {
     name: 'deals-again',
@@ -34,14 +32,14 @@ export const SWARM_KEY = [
         'if (parts > DEALING_PARTS_MAX)',
       ),
     ],
-    killers: [agreement('are rejected for a repeated dealer')],
+    killers: [test('modules/swarm-key/key-agreement')],
   },
   {
     name: 'claims-again',
     section: '9',
     rule: 'Each member may submit only one key claim.',
     patches: [patch('modules/swarm-key/key-agreement', 'if (this.claims.has(sender))', 'if (sender < 0)')],
-    killers: [agreement('do not add up to a quorum if they disagree, and cannot be changed once cast')],
+    killers: [test('modules/swarm-key/key-agreement')],
   },
   {
     name: 'claim-unsigned',
@@ -54,7 +52,7 @@ export const SWARM_KEY = [
         'if (memberKey === undefined || !verify(memberKey, bytes, signature) === undefined)',
       ),
     ],
-    killers: [agreement("are rejected with another member's signature")],
+    killers: [test('modules/swarm-key/key-agreement')],
   },
   {
     name: 'key-of-few',
@@ -67,7 +65,7 @@ export const SWARM_KEY = [
         '!committee.hasHonest(same.map(([sender]) => sender))',
       ),
     ],
-    killers: [agreement('complete the key generation with a certificate when a quorum agrees')],
+    killers: [test('modules/swarm-key/key-agreement')],
   },
   {
     name: 'old-dealing-in-new-epoch',
@@ -76,7 +74,7 @@ export const SWARM_KEY = [
     patches: [
       patch('modules/swarm-key/key-agreement', 'if (request.epoch !== committee.epoch)', 'if (request.epoch < 0)'),
     ],
-    killers: [agreement('are rejected for a wrong epoch')],
+    killers: [test('modules/swarm-key/key-agreement')],
   },
   {
     name: 'part-unchecked',

@@ -13,7 +13,7 @@ export const TICKET_CLIENT = [
         "isAttested({ committee: Object.assign(Object.create(committee), { hasHonest: (all) => all.length > 0 }), verify }, bytes, fields.get('attestations'))",
       ),
     ],
-    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt with f signatures')],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'receipt-by-one-member-twice',
@@ -26,14 +26,14 @@ export const TICKET_CLIENT = [
         'attestations.flatMap((attestation) => attesterOf(basis, bytes, attestation) ?? []).length > committee.f',
       ),
     ],
-    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt with a duplicate signer')],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'receipt-of-other-swarm',
     section: '15',
     rule: 'A receipt is valid only in its own swarm.',
     patches: [patch('shared-state/attestation', 'digestBytes(swarmId),', '')],
-    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt from another swarm with the same members')],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'receipt-signed-for-past-state',
@@ -47,51 +47,42 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'A receipt from an epoch that has ended is not a valid grant.',
     patches: [patch('client/tickets/ticket-receipt', 'proven.epoch === epochs.newest.epoch', 'true')],
-    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt signed in an epoch that has ended')],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'leave-without-start',
     section: '15',
     rule: 'A receipt is a valid grant only if its ticket is started.',
     patches: [patch('client/tickets/ticket-receipt', "ticket.state !== 'started'", 'false')],
-    killers: [
-      test(
-        'client/tickets/ticket-receipt',
-        'rejects a ticket in the state "granted", because only the state "started" (being executed) authorizes the action',
-      ),
-    ],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'leave-for-other-executor',
     section: '15',
     rule: "A grant is valid only for the ticket's executor.",
     patches: [patch('client/tickets/ticket-receipt', 'ticket.executor !== executor', 'false')],
-    killers: [test('client/tickets/ticket-receipt', 'rejects an action with another executor')],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'leave-for-other-arguments',
     section: '15',
     rule: "A grant is valid only for the ticket's arguments.",
     patches: [patch('client/tickets/ticket-receipt', ' || ticket.digest !== digest', '')],
-    killers: [test('client/tickets/ticket-receipt', 'rejects an action with a changed argument')],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'leave-by-laxer-kind',
     section: '15',
     rule: "A grant is valid only for the ticket's kind.",
     patches: [patch('client/tickets/ticket-receipt', 'ticket.kind !== kind || ', '')],
-    killers: [
-      test('client/tickets/ticket-receipt', 'rejects a ticket of another kind, even if its action digest matches'),
-    ],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'leave-without-clock-error',
     section: '15',
     rule: 'A verifier shortens the lifetime of a receipt by the possible error of its clock.',
     patches: [patch('client/tickets/ticket-receipt', 'nowMs + clockErrorMs <', 'nowMs <')],
-    killers: [
-      test('client/tickets/ticket-receipt', 'rejects an action with a time within the clock error of the expiry'),
-    ],
+    killers: [test('client/tickets/ticket-receipt')],
   },
   {
     name: 'receipt-unchecked',
@@ -100,33 +91,21 @@ export const TICKET_CLIENT = [
     patches: [
       patch('client/tickets/fetch-receipt', 'if (parts.checks === undefined) return;', 'if (receipt !== null) return;'),
     ],
-    killers: [
-      test(
-        'client/tickets/swarm-tickets',
-        'rejects a response with a changed ticket, and uses an honest member instead',
-      ),
-    ],
+    killers: [test('client/tickets/swarm-tickets')],
   },
   {
     name: 'receipt-of-earlier-state',
     section: '15',
     rule: 'A client rejects a receipt that is older than the ticket state that the client already knows.',
     patches: [patch('client/tickets/fetch-receipt', ' || verdict.ticket.revision < revision', '')],
-    killers: [
-      test(
-        'client/tickets/swarm-tickets',
-        'rejects a response with an earlier state, and uses an honest member instead',
-      ),
-    ],
+    killers: [test('client/tickets/swarm-tickets')],
   },
   {
     name: 'receipt-of-other-ticket',
     section: '15',
     rule: 'A client rejects a receipt for a different ticket.',
     patches: [patch('client/tickets/fetch-receipt', ' || verdict.ticket.id !== id', '')],
-    killers: [
-      test('client/tickets/swarm-tickets', 'rejects a response with another ticket, and uses an honest member instead'),
-    ],
+    killers: [test('client/tickets/swarm-tickets')],
   },
   {
     name: 'receipt-refusal-believed',
@@ -135,12 +114,7 @@ export const TICKET_CLIENT = [
     patches: [
       patch('client/tickets/fetch-receipt', 'if (parts.checks === undefined) throw refusal;', 'throw refusal;'),
     ],
-    killers: [
-      test(
-        'client/tickets/swarm-tickets',
-        "fails with an error type that marks the members' error as unverified, if that error is unsigned (code: WRONG_STATE)",
-      ),
-    ],
+    killers: [test('client/tickets/swarm-tickets')],
   },
   {
     name: 'file-store-runs-twice',
@@ -153,45 +127,28 @@ export const TICKET_CLIENT = [
         '',
       ),
     ],
-    killers: [
-      test(
-        'client/tickets/ticket-store',
-        'reports an action that a crash interrupted as begun but unfinished, and does not run the action again',
-      ),
-    ],
+    killers: [test('client/tickets/ticket-store')],
   },
   {
     name: 'file-store-emptied',
     section: '15',
     rule: 'The file store detects that its directory was emptied, and runs nothing in it.',
     patches: [patch('client/tickets/file-store', '(await readTrimmed(idFile)) !== id', 'false')],
-    killers: [
-      test('client/tickets/ticket-store', 'refuses to run a ticket if its directory was emptied after it was opened'),
-    ],
+    killers: [test('client/tickets/ticket-store')],
   },
   {
     name: 'file-store-ignores-fence',
     section: '15',
     rule: 'The file store rejects a ticket whose fence is below the highest fence of the resource.',
     patches: [patch('client/tickets/file-store', 'seen.some((each) => each > value)', 'false')],
-    killers: [
-      test(
-        'client/tickets/ticket-store',
-        "does not run a ticket's action if it has already seen a higher fencing token for the same resource",
-      ),
-    ],
+    killers: [test('client/tickets/ticket-store')],
   },
   {
     name: 'table-store-runs-twice',
     section: '15',
     rule: 'The transaction store runs a ticket at most once.',
     patches: [patch('client/tickets/transaction-store', '(await this.read(transaction)) ?? this.run(', 'this.run(')],
-    killers: [
-      test(
-        'client/tickets/ticket-store',
-        "has the same id in every opened instance, and runs a ticket's action only once across all instances",
-      ),
-    ],
+    killers: [test('client/tickets/ticket-store')],
   },
   {
     name: 'table-store-misreads',
@@ -204,12 +161,7 @@ export const TICKET_CLIENT = [
         "return typeof found === 'string' ? found : undefined;",
       ),
     ],
-    killers: [
-      test(
-        'client/tickets/ticket-store',
-        'throws, and does not repeat the action, if a database read returns bytes instead of the stored string',
-      ),
-    ],
+    killers: [test('client/tickets/ticket-store')],
   },
   {
     name: 'table-store-ignores-fence',
@@ -222,12 +174,7 @@ export const TICKET_CLIENT = [
         'await effect()',
       ),
     ],
-    killers: [
-      test(
-        'client/tickets/ticket-store',
-        "does not run a ticket's action if it has already seen a higher fencing token for the same resource",
-      ),
-    ],
+    killers: [test('client/tickets/ticket-store')],
   },
   {
     name: 'guarded-without-fence',

@@ -7,18 +7,14 @@ export const TICKET_COMMANDS = [
     section: '15',
     rule: 'The command line approves private arguments only if the approver supplies the arguments or their digest.',
     patches: [patch('cli/ticket/voting', 'approve && ticket.arguments === null', "approve && ticket.arguments === ''")],
-    killers: [
-      test('cli/ticket/voting', 'cannot approve it without supplying either its private arguments or its hash'),
-    ],
+    killers: [test('cli/ticket/voting')],
   },
   {
     name: 'shown-arguments-unchecked',
     section: '15',
     rule: "The arguments that an approver was shown must match the ticket's digest.",
     patches: [patch('cli/ticket/voting', 'salt: shown.salt }) === digest', "salt: shown.salt }) !== ''")],
-    killers: [
-      test('cli/ticket/voting', 'cannot approve it by supplying values that differ from its private arguments'),
-    ],
+    killers: [test('cli/ticket/voting')],
   },
   {
     name: 'failed-command-without-effect',
@@ -48,18 +44,13 @@ export const TICKET_COMMANDS = [
     section: '15',
     rule: 'A watcher does not miss a ticket that is requested while the watcher lists the open tickets.',
     patches: [patch('tooling/ticket-following', 'after ??= page.revision', 'after = page.revision')],
-    killers: [
-      test(
-        'tooling/ticket-following',
-        "reads the whole paginated list, then watches from the first page's revision so that no update is missed",
-      ),
-    ],
+    killers: [test('tooling/ticket-following')],
   },
   {
     name: 'webhook-drops-ticket',
     section: '15',
     rule: 'A waiting ticket is posted again until the webhook accepts it.',
     patches: [patch('cli/ticket/webhook', '() => this.round.abort(), this.bounds', '() => undefined, this.bounds')],
-    killers: [test('cli/ticket/webhook', 'posts a rejected ticket again after the next scan')],
+    killers: [test('cli/ticket/webhook')],
   },
 ];

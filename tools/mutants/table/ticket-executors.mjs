@@ -9,7 +9,7 @@ export const TICKET_EXECUTORS = [
     patches: [
       patch('client/tickets/transaction-store', "await this.table.put(transaction, `lock-${ticket}`, '1');", ''),
     ],
-    killers: [test('client/tickets/transaction-store', 'runs a ticket once when two processes overlap')],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'table-store-fence-unlocked',
@@ -22,122 +22,77 @@ export const TICKET_EXECUTORS = [
         'if (false) await this.table.put(',
       ),
     ],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        'rejects a call while another call with a higher fencing token is running on the same resource',
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'table-store-merges-transactions',
     section: '15',
     rule: 'Two calls never use one connection at the same time.',
     patches: [patch('client/tickets/shared-connection', 'this.holders.set(connection, call)', 'held.add(connection)')],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        'keeps the transactions of concurrent calls separate, even on a database that merges nested transactions',
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'table-store-misses-rollback',
     section: '15',
     rule: 'A ticket is not reported as done if its transaction was rolled back during the effect.',
     patches: [patch('client/tickets/transaction-store', "(await isIntact()) ? stored : 'begun'", 'stored')],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        'is reported as having an unknown outcome, and is not repeated, if it returns normally despite the rollback',
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'postgres-store-believes-any-commit',
     section: '15',
     rule: 'A COMMIT that PostgreSQL turned into a rollback is not treated as a success.',
     patches: [patch('client/tickets/postgres-table', "command === 'ROLLBACK'", 'false')],
-    killers: [test('client/tickets/postgres-store', 'fails if PostgreSQL responds to COMMIT with ROLLBACK')],
+    killers: [test('client/tickets/postgres-store')],
   },
   {
     name: 'table-store-commits-after-other-call',
     section: '15',
     rule: 'A run is rolled back if another call has committed its ticket meanwhile.',
     patches: [patch('client/tickets/transaction-store', '!marksBegun && (await', 'false && (await')],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        "rolls back an action's writes if another writer ignored the database lock and first committed a result for the same ticket",
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'guarded-never-retries',
     section: '15',
     rule: 'A rollback after a transient error is retried, and does not use up the approval.',
     patches: [patch('client/tickets/with-ticket', '!isOwnFailure(threw.error)', 'true')],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        'is retried with the original arguments and cost, even if the failed attempt changed them',
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'store-retries-foreign-failure',
     section: '15',
     rule: "An effect is not retried after an error that left the store's transaction intact.",
     patches: [patch('client/tickets/own-failures', '!(await isIntact().catch(() => false))', 'true')],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        'is not retried if its transaction was intact when it failed with a deadlock in another database',
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'store-retries-network-error',
     section: '15',
     rule: 'An effect is not retried after a network error of another connection.',
     patches: [patch('client/tickets/own-failures', 'isTransientInDatabase(thrown)', 'isTransient(thrown)')],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        "is not retried after a bank's timeout, even if the database ended the idle transaction meanwhile",
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'heartbeat-store-begins-unlocked',
     section: '15',
     rule: 'A store without a transaction locks a ticket before it marks it as begun.',
     patches: [patch('client/tickets/heartbeat-store', 'await rows.lock(transaction);', '')],
-    killers: [test('client/tickets/heartbeat-store', 'runs the action once if two processes begin at the same time')],
+    killers: [test('client/tickets/heartbeat-store')],
   },
   {
     name: 'heartbeat-store-takes-over-any-run',
     section: '15',
     rule: 'A call takes over only a run whose effect is known not to have begun.',
     patches: [patch('client/tickets/heartbeat-store', 'unusedRuns.has(run)', 'run !== undefined')],
-    killers: [
-      test(
-        'client/tickets/heartbeat-store',
-        'never repeats a run whose heartbeats have stopped, and stores its late outcome',
-      ),
-    ],
+    killers: [test('client/tickets/heartbeat-store')],
   },
   {
     name: 'heartbeat-store-ignores-fence',
     section: '15',
     rule: 'A store without a transaction rejects a stale fence.',
     patches: [patch('client/tickets/heartbeat-store', 'await rows.refusal(transaction)', 'undefined')],
-    killers: [
-      test(
-        'client/tickets/ticket-store',
-        "does not run a ticket's action if it has already seen a higher fencing token for the same resource",
-      ),
-    ],
+    killers: [test('client/tickets/ticket-store')],
   },
   {
     name: 'settled-ticket-runs-later',
@@ -156,21 +111,14 @@ export const TICKET_EXECUTORS = [
     section: '15',
     rule: 'A ticket does not start while its store is down.',
     patches: [patch('client/tickets/with-ticket', 'await access.check();', '')],
-    killers: [
-      test('client/tickets/transaction-store', 'leaves its ticket approved and unused if the database is unreachable'),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'guarded-returns-rolled-back-result',
     section: '15',
     rule: 'A caller never gets the result of a run that was rolled back.',
     patches: [patch('client/tickets/with-ticket', 'isOwn || !this.config.store.rollsBack', 'true')],
-    killers: [
-      test(
-        'client/tickets/transaction-store',
-        'returns the result of a concurrent call that committed the same ticket first',
-      ),
-    ],
+    killers: [test('client/tickets/transaction-store')],
   },
   {
     name: 'file-store-healthy-run-unsure',
@@ -183,12 +131,7 @@ export const TICKET_EXECUTORS = [
         'false',
       ),
     ],
-    killers: [
-      test(
-        'client/tickets/overlapping-calls',
-        'treats that process as alive while its Unix socket is open, even if suspended, and as dead once it is killed',
-      ),
-    ],
+    killers: [test('client/tickets/overlapping-calls')],
   },
   {
     name: 'guarded-first-result-from-store',

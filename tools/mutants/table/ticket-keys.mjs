@@ -16,16 +16,19 @@ const ACCESS = `${STATE}/clients/client-access`;
 const OWNERSHIP = `${STATE}/ownership`;
 const SUCCESSOR = `${STATE}/successor-state`;
 
-/** @typedef {[name: string, killingTest: string, file: string, find: string, replace: string]} Row */
+/** In these spec files, a mutant's rule is also the title of the test that must detect it. */
+const SLOW_SPECS = [RETENTION, SEARCH];
+
+/** @typedef {[name: string, rule: string, file: string, find: string, replace: string]} Row */
 
 /** @param {string} section @param {string} spec @param {Row[]} rows */
 const killedIn = (section, spec, rows) =>
-  rows.map(([name, title, ...change]) => ({
+  rows.map(([name, rule, ...change]) => ({
     name,
     section,
-    rule: title,
+    rule,
     patches: [patch(...change)],
-    killers: [test(spec, title)],
+    killers: [test(spec, SLOW_SPECS.includes(spec) ? rule : undefined)],
   }));
 
 const JUMP = 'survives a jump of log time by ten years on day 0, and ages afterwards';

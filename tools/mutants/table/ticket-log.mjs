@@ -11,33 +11,21 @@ export const TICKET_LOG = [
     section: '15',
     rule: 'The logger accepts a ticket change only with the signatures of f + 1 members.',
     patches: [patch(PAGES, 'if (!isAttested(', 'if (epoch < 0 && !isAttested(')],
-    killers: [
-      test(FEED, 'the audit logger logs the correct ticket changes although one Byzantine member invents a change'),
-    ],
+    killers: [test(FEED)],
   },
   {
     name: 'ticket-gap-on-one-word',
     section: '15',
     rule: 'The logger skips revisions only if f + 1 members have compacted them.',
     patches: [patch(PAGES, '[this.options.follower.epochs.newest.f]', '[0]')],
-    killers: [
-      test(
-        FEED,
-        'the audit logger records as missing only the ticket changes that f + 1 members report as compacted, although one member claims a larger gap',
-      ),
-    ],
+    killers: [test(FEED)],
   },
   {
     name: 'ticket-logger-asks-one-member',
     section: '15',
     rule: 'One member with stale data cannot keep a ticket change out of the audit log.',
     patches: [patch(PAGES, 'this.turn++', 'this.turn')],
-    killers: [
-      test(
-        FEED,
-        'the audit logger logs the correct ticket changes although one Byzantine member returns a stale response',
-      ),
-    ],
+    killers: [test(FEED)],
   },
   {
     name: 'ticket-logged-twice',
@@ -46,11 +34,6 @@ export const TICKET_LOG = [
     patches: [
       patch(PLACE, '(await newestFinding(files, size, (text) => revisionIn(text, of))) ?? revision', 'revision'),
     ],
-    killers: [
-      test(
-        PLACE,
-        'a restarted audit logger resumes reading ticket changes from its last logged change or its saved position, whichever is later',
-      ),
-    ],
+    killers: [test(PLACE)],
   },
 ];

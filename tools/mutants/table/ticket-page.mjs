@@ -10,18 +10,13 @@ export const TICKET_PAGE = [
       patch('dashboard/model/shown-action', 'return { id, kind,', 'return { digest: ticket.digest, id, kind,'),
       patch('dashboard/voter', 'digest: actionDigest(action),', 'digest: action.digest,'),
     ],
-    killers: [
-      test(
-        'dashboard/voter',
-        'is signed over the action shown to the user, so a lying server cannot get another action approved (falsified field: arguments)',
-      ),
-    ],
+    killers: [test('dashboard/voter')],
   },
   {
     name: 'page-hands-in-anything',
     section: '15',
     rule: "The live page's server submits only votes on tickets.",
     patches: [patch('service/page/page-tickets', 'requests.every(isVote)', 'requests.some(isVote)')],
-    killers: [test('service/page/page-tickets', 'rejects a signed group of requests with both a vote and a write')],
+    killers: [test('service/page/page-tickets')],
   },
 ];

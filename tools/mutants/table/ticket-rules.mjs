@@ -410,31 +410,21 @@ export const TICKET_RULES = [
     patches: [
       patch('node/state/member-state', 'leases.size > 0 || tickets.registry.timed.size > 0', 'leases.size > 0'),
     ],
-    killers: [
-      test(
-        'node/state/ticket-time',
-        'makes the member vote to expire the ticket at its deadline, and resend that vote until the cluster executes it',
-      ),
-    ],
+    killers: [test('node/state/ticket-time')],
   },
   {
     name: 'ticket-time-begins-anew',
     section: '15',
     rule: "A member's restart does not extend a ticket's time limit.",
     patches: [patch('shared-state/lease-clock', 'Math.min(ttlMs - elapsedMs, endsAt - clockMs)', 'ttlMs - elapsedMs')],
-    killers: [
-      test(
-        'node/state/ticket-time',
-        'waits only for the remaining lifetime if the ticket was created before the timer started',
-      ),
-    ],
+    killers: [test('node/state/ticket-time')],
   },
   {
     name: 'ticket-words-too-many',
     section: '15',
     rule: 'A member reports no more expired tickets in one request than the request may contain.',
     patches: [patch('shared-state/tickets/ticket-registry', 'END_COST = 32', 'END_COST = 1')],
-    killers: [test('node/state/ticket-time', 'splits expiry votes into requests within the per-request ticket limit')],
+    killers: [test('node/state/ticket-time')],
   },
   {
     name: 'ticket-time-put-off',
@@ -443,12 +433,7 @@ export const TICKET_RULES = [
     patches: [
       patch('shared-state/work-limit', '.unmetered', ".unmetered && !['expire_tickets', 'halt'].includes(request.op)"),
     ],
-    killers: [
-      test(
-        'shared-state/tickets/ticket-registry',
-        'do not block a request to suspend or expire tickets, even if earlier requests have used up the processing quota',
-      ),
-    ],
+    killers: [test('shared-state/tickets/ticket-registry')],
   },
   {
     name: 'ticket-words-lost-in-restart',
@@ -479,78 +464,48 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'Tickets use log time with both engines.',
     patches: [patch('modules/shared-state/module', 'executorOf(envelope, time)', 'executorOf(envelope, 0)')],
-    killers: [
-      test(
-        'conformance/vectors/golden-tickets',
-        'keeps ticket timestamps monotonic when a batch has an earlier timestamp',
-      ),
-    ],
+    killers: [test('conformance/vectors/golden-tickets')],
   },
   {
     name: 'ticket-dropped-early',
     section: '15',
     rule: 'A ticket and its key are kept for `keep_ms`.',
     patches: [patch('shared-state/tickets/ticket-registry', 'if (reader.u64() > time) return;', 'reader.u64();')],
-    killers: [
-      test(
-        'shared-state/tickets/ticket-registry',
-        'can be found by id and idempotency key during its retention time (keep_ms) in protocol 4',
-      ),
-    ],
+    killers: [test('shared-state/tickets/ticket-registry')],
   },
   {
     name: 'ticket-drop-takes-key',
     section: '15',
     rule: 'Dropping an old ticket does not remove the ticket key of a newer ticket.',
     patches: [patch('shared-state/tickets/ticket-registry', 'if (this.idWith(kind, key) === id) ', '')],
-    killers: [
-      test(
-        'shared-state/tickets/ticket-registry',
-        'is deleted without affecting a newer ticket with the same idempotency key',
-      ),
-    ],
+    killers: [test('shared-state/tickets/ticket-registry')],
   },
   {
     name: 'tickets-without-bound',
     section: '15',
     rule: 'The number of open tickets per requester is bounded.',
     patches: [patch('shared-state/tickets/ticket-registry', '>= TICKET_BOUNDS.openOfOne', '>= Infinity')],
-    killers: [
-      test(
-        'shared-state/tickets/ticket-registry',
-        'reject a new ticket while the requester or the whole cluster has too many unfinished tickets',
-      ),
-    ],
+    killers: [test('shared-state/tickets/ticket-registry')],
   },
   {
     name: 'ticket-list-without-bound',
     section: '15',
     rule: 'A request to list tickets scans a bounded number of tickets.',
     patches: [patch('shared-state/tickets/ticket-registry', ' || steps >= TICKET_BOUNDS.scanSteps', '')],
-    killers: [
-      test(
-        'shared-state/tickets/ticket-registry',
-        'returns an empty page with a cursor if it scans the maximum number of tickets without a match',
-      ),
-    ],
+    killers: [test('shared-state/tickets/ticket-registry')],
   },
   {
     name: 'ticket-outgrows-entry',
     section: '15',
     rule: 'A vote cannot make a ticket too large for the page tree.',
     patches: [patch('shared-state/tickets/lifecycle', 'keptReason(policy, reason, hasKey)', 'reason')],
-    killers: [
-      test(
-        'shared-state/tickets/bounds',
-        'keeps the largest possible ticket, with all its votes, within the size limit of one stored record',
-      ),
-    ],
+    killers: [test('shared-state/tickets/bounds')],
   },
   {
     name: 'ticket-arguments-in-two-writings',
     section: '15',
     rule: "A ticket's arguments must be in canonical JSON, so that they have only one encoding.",
     patches: [patch('shared-state/tickets/canonical-form', 'name <= previous', 'name < previous')],
-    killers: [test('shared-state/tickets/arguments', 'are rejected if they contain a duplicate field')],
+    killers: [test('shared-state/tickets/arguments')],
   },
 ];

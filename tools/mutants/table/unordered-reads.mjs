@@ -1,6 +1,6 @@
 import { patch, test } from './build.mjs';
 
-/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[spec: string, title?: string]} killer */
 const mutant = (name, rule, change, killer) => ({
   name,
   section: '14.10',
@@ -17,12 +17,6 @@ const SIGNER = 'node/state/read-signer';
 const MEMBER = 'node/state/unordered-reads';
 const READER = 'client/state/quorum-reader';
 const QUEUE = 'client/state/read-queue';
-const ONE_AHEAD =
-  'fails if exactly a quorum responds and one of those members reports a higher revision than the others';
-const TRUE_RANGE =
-  'reports a result as valid only for revisions at which a read through consensus gives that result (with restarts: false)';
-const AFTER_RESTART =
-  'reports a result as valid only for revisions at which a read through consensus gives that result (with restarts: true)';
 
 /** Mutants of the rules for the revision of an unordered read, and of the member's and the client's checks. */
 export const UNORDERED_READS = [
@@ -30,93 +24,84 @@ export const UNORDERED_READS = [
     'read-revision-stale',
     'A quorum has answered at or below the revision of a read.',
     [ACCEPTANCE, 'if (statement.revision <= revision) ', ''],
-    [ACCEPTANCE, ONE_AHEAD],
+    [ACCEPTANCE],
   ),
   mutant(
     'read-revision-without-witnesses',
     'f + 1 members have reached the revision of a read.',
     [ACCEPTANCE, '!committee.hasHonest(witnesses.keys())', 'witnesses.size === 0'],
-    [ACCEPTANCE, ONE_AHEAD],
+    [ACCEPTANCE],
   ),
   mutant(
     'read-revision-between-changes',
     "A witness's results held at the revision of the read.",
     [ACCEPTANCE, 'since <= revision && ', ''],
-    [ACCEPTANCE, "rejects a Byzantine member's claim that a key was absent at a revision at which the key existed"],
+    [ACCEPTANCE],
   ),
   mutant(
     'read-statement-of-any-epoch',
     'A statement covers the member table.',
     [STATEMENT, 'digestBytes(committee.hash),', ''],
-    [
-      ACCEPTANCE,
-      'does not count an invalid or mismatched answer toward the quorum (an answer with another member table)',
-    ],
+    [ACCEPTANCE],
   ),
   mutant(
     'read-revision-unsigned',
     "A statement covers the member's revision.",
     [STATEMENT, 'canonicalJson({ answers, revision })', 'canonicalJson({ answers })'],
-    [
-      ACCEPTANCE,
-      'does not count an invalid or mismatched answer toward the quorum (an answer with a changed revision)',
-    ],
+    [ACCEPTANCE],
   ),
   mutant(
     'read-range-ignores-deletions',
     'The range of a result starts after the last deletion.',
     ['shared-state/keys', 'this.lastDeletion = store.revision;', ''],
-    [EVALUATION, TRUE_RANGE],
+    [EVALUATION],
   ),
   mutant(
     'read-range-ignores-later-keys',
     'The range of a page accounts for the keys after it.',
     [EVALUATION, 'Math.max(moreSince, ', 'Math.max('],
-    [EVALUATION, TRUE_RANGE],
+    [EVALUATION],
   ),
   mutant(
     'read-range-ignores-locks',
     'The range of a lock or ticket list starts after its last change.',
     [STATE, '(request)) this.lastOtherChange = this.revision;', '(request)) this.lastOtherChange = 0;'],
-    [EVALUATION, TRUE_RANGE],
+    [EVALUATION],
   ),
   mutant(
     'read-range-before-restart',
     'A restarted member assumes that a key was just deleted.',
     [STATE, 'state.keys.lastDeletion = revision;', ''],
-    [EVALUATION, AFTER_RESTART],
+    [EVALUATION],
   ),
   mutant(
     'read-executes-a-write',
     'A member executes no write without ordering it.',
     [STATE, 'if (!isUnorderedRead(read))', 'if (false)'],
-    [EVALUATION, 'never changes the state, even if the request contains a write'],
+    [EVALUATION],
   ),
   mutant(
     'read-signed-after-timeout',
     'A member that has not reached its read barrier in time does not answer.',
     [SIGNER, "gate() !== 'answer'", "gate() === 'refuse'"],
-    [MEMBER, 'refuses if the batches that it voted for are not executed in time'],
+    [MEMBER],
   ),
   mutant(
     'read-signed-after-halt',
     'A member whose host has halted answers no read.',
     [SIGNER, ' || !isRunning()', ''],
-    [MEMBER, 'refuses after its consensus engine has halted'],
+    [MEMBER],
   ),
   mutant(
     'read-nonce-not-random',
     "The client's nonce is random.",
     [READER, 'globalThis.crypto.getRandomValues(new Uint8Array(length))', 'new Uint8Array(length)'],
-    [QUEUE, 'reject a replayed response to an earlier request'],
+    [QUEUE],
   ),
   mutant(
     'read-epoch-unconfirmed',
     'A client accepts an unordered read only in a confirmed epoch.',
     [READER, 'await confirmer.confirmed(limits);', ''],
-    [
-      QUEUE,
-      'fall back to consensus if the response was signed in an old membership epoch and a member proves a newer one',
-    ],
+    [QUEUE],
   ),
 ];

@@ -33,7 +33,7 @@ export const VALIDITY = [
         '.u16(statement.sender)\n    .u64(statement.epoch)\n    .u64(0)\n    .u64(statement.sequence)\n    .digest(statement.digest)',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'are rejected with an altered view')],
+    killers: [test('protocol/certificates/certificates')],
   },
   {
     name: 'sequence-not-signed',
@@ -45,7 +45,7 @@ export const VALIDITY = [
         '.u16(statement.sender)\n    .u64(statement.epoch)\n    .u64(statement.view)\n    .u64(0)\n    .digest(statement.digest)\n    .bytes();\n}',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'are rejected with an altered sequence')],
+    killers: [test('protocol/certificates/certificates')],
   },
   {
     name: 'swarm-not-signed',
@@ -82,7 +82,7 @@ export const VALIDITY = [
         'if (committee.n === 0)',
       ),
     ],
-    killers: [test('protocol/messages/validity', 'rejects prepare from a non-member or from another epoch')],
+    killers: [test('protocol/messages/validity')],
   },
   {
     name: 'other-epochs-admitted',
@@ -91,7 +91,7 @@ export const VALIDITY = [
     patches: [
       patch('protocol/messages/validity', 'if (statement.epoch !== committee.epoch) {', 'if (statement.epoch < 0) {'),
     ],
-    killers: [test('protocol/messages/validity', 'rejects prepare from a non-member or from another epoch')],
+    killers: [test('protocol/messages/validity')],
   },
   {
     name: 'light-certificate',
@@ -132,7 +132,7 @@ export const VALIDITY = [
         'return leaderSignature.length >= 0\n',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', "are rejected with the leader's proposal of another digest")],
+    killers: [test('protocol/certificates/certificates')],
   },
   {
     name: 'unsigned-request',
@@ -148,12 +148,7 @@ export const VALIDITY = [
     section: '11',
     rule: 'The cache of verified votes includes the signature in its key.',
     patches: [patch('crypto/message-verifier', '${digest} ${textKey(signature)}`', '${digest}`')],
-    killers: [
-      test(
-        'crypto/message-verifier-certificates',
-        'does not let a forged vote pass that differs from a cached vote in digest, sequence number, signature or sender',
-      ),
-    ],
+    killers: [test('crypto/message-verifier-certificates')],
   },
   {
     name: 'gateway-signs-for-others',
@@ -212,6 +207,6 @@ export const VALIDITY = [
         'if (context.committee.n === 0) {',
       ),
     ],
-    killers: [test('protocol/messages/validity', 'rejects PREPARE of the leader')],
+    killers: [test('protocol/messages/validity')],
   },
 ];

@@ -45,12 +45,7 @@ export const VIEWS = [
         'return seen?.view === -view;',
       ),
     ],
-    killers: [
-      test(
-        'simulator/attack/views',
-        "treats a leader's second, conflicting NEW-VIEW as proof of equivocation, even after the view has started",
-      ),
-    ],
+    killers: [test('simulator/attack/views')],
   },
   {
     name: 'resignation-unheard',
@@ -71,7 +66,7 @@ export const VIEWS = [
     section: '3',
     rule: 'A leader steps down for a member that left the view alone, but only while no request is waiting.',
     patches: [patch('node/member/hand-on', 'poolEnvelopes === 0', 'poolEnvelopes >= 0')],
-    killers: [test('node/member/hand-on', 'does not happen if a client request is pending')],
+    killers: [test('node/member/hand-on')],
   },
   {
     name: 'lowest-view-wins',
@@ -107,12 +102,7 @@ export const VIEWS = [
         "// Persist the view's starting checkpoint first, and then the NEW-VIEW. Once the NEW-VIEW is durable, the leader\n    // must follow that message even after a restart, and needs the checkpoint to do so.",
       ),
     ],
-    killers: [
-      test(
-        'simulator/attack/restart',
-        'keeps agreement even if new leaders crash just before storing the stable checkpoint on which their NEW-VIEW is based',
-      ),
-    ],
+    killers: [test('simulator/attack/restart')],
   },
   {
     name: 'hidden-certificate',
@@ -159,10 +149,7 @@ export const VIEWS = [
         'this.proposer.enterView(lowest);',
       ),
     ],
-    killers: [
-      seeds(60, ['engine-throws', 'one-vote', 'agreement']),
-      test('consensus/pbft/view-changes', 'as the new leader, proposes new batches after the NEW-VIEW entries'),
-    ],
+    killers: [seeds(60, ['engine-throws', 'one-vote', 'agreement']), test('consensus/pbft/view-changes')],
   },
   {
     name: 'joins-nobody',
@@ -211,21 +198,21 @@ export const VIEWS = [
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members if the leader does not propose it.',
     patches: [patch('member/relay', 'this.send(due);', '')],
-    killers: [test('member/relay', 'is broadcast if the leader does not propose it within a heartbeat interval')],
+    killers: [test('member/relay')],
   },
   {
     name: 'requests-told-out-of-order',
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members after a fixed delay, not at a heartbeat.',
     patches: [patch('member/relay', 'this.wakeAt(dueAt);\n        break;', 'break;')],
-    killers: [test('member/relay', 'is broadcast after exactly one heartbeat interval')],
+    killers: [test('member/relay')],
   },
   {
     name: 'request-stays-with-old-leader',
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members when the view changes.',
     patches: [patch('member/member-replica', 'relay.update();', '')],
-    killers: [test('member/relay', 'is broadcast on a view change')],
+    killers: [test('member/relay')],
   },
   {
     name: 'timer-with-head-start',
@@ -235,28 +222,28 @@ export const VIEWS = [
       patch('member/relay', 'context.pool.setCommon(envelope.id, false);', ';'),
       patch('member/relay', 'pool.setCommon(id, false);', ';'),
     ],
-    killers: [test('member/relay', 'starts the view-change timer when it is broadcast')],
+    killers: [test('member/relay')],
   },
   {
     name: 'told-request-untimed',
     section: '3',
     rule: 'The progress timer for a request starts once the request is relayed to all members.',
     patches: [patch('member/relay', 'context.pool.setCommon(envelope.id, true);', ';')],
-    killers: [test('member/relay', 'starts the view-change timer when it is broadcast')],
+    killers: [test('member/relay')],
   },
   {
     name: 'leader-keeps-requests',
     section: '3',
     rule: 'A leader relays a request to all members if it cannot propose the request soon.',
     patches: [patch('member/relay', 'context.leads) this.markLeaderOnly(envelope);', 'context.leads) ;')],
-    killers: [test('member/relay', 'is broadcast by a leader that cannot propose it yet')],
+    killers: [test('member/relay')],
   },
   {
     name: 'dead-proposal-not-relayed',
     section: '3',
     rule: 'A request whose proposal is abandoned in a view change is relayed to all members.',
     patches: [patch('member/relay', '[...this.proposed, ...this.leaderOnly.keys()]', '[...this.leaderOnly.keys()]')],
-    killers: [test('member/relay', 'is broadcast on a view change, even if it was already proposed')],
+    killers: [test('member/relay')],
   },
   {
     name: 'any-progress-counts',
@@ -272,28 +259,21 @@ export const VIEWS = [
     patches: [
       patch('protocol/epochs/leader-schedule', '(reputation * (TURNS_MAX - 1)) / REPUTATION_ONE', 'TURNS_MAX - 1'),
     ],
-    killers: [
-      test(
-        'simulator/attack/slow-leader',
-        'is replaced, and is elected less often, once its reputation score is lowered under reputation-based election',
-      ),
-    ],
+    killers: [test('simulator/attack/slow-leader')],
   },
   {
     name: 'shut-out-for-ever',
     section: '5',
     rule: 'A member with a reputation of zero still gets a turn as leader.',
     patches: [patch('protocol/epochs/leader-schedule', 'turns: 1 + Math.floor(', 'turns: Math.floor(')],
-    killers: [
-      test('protocol/epochs/committee', 'gives more turns for a higher reputation, and at least one to each member'),
-    ],
+    killers: [test('protocol/epochs/committee')],
   },
   {
     name: 'isolated-leads',
     section: '5',
     rule: 'An isolated member never leads.',
     patches: [patch('protocol/epochs/leader-schedule', '.filter(({ isolated }) => !isolated)', '')],
-    killers: [test('protocol/epochs/committee', 'is never the leader')],
+    killers: [test('protocol/epochs/committee')],
   },
   {
     name: 'timer-not-doubled',
@@ -361,24 +341,14 @@ export const VIEWS = [
         '',
       ),
     ],
-    killers: [
-      test(
-        'consensus/pbft/view-changes',
-        'reports a peer as Byzantine for sending two different VIEW-CHANGEs, or two different NEW-VIEWs, for one view',
-      ),
-    ],
+    killers: [test('consensus/pbft/view-changes')],
   },
   {
     name: 'isolated-holder-counted',
     section: '3',
     rule: 'An isolated member does not count among the f + 1 members from which a new leader requests a batch.',
     patches: [patch('pbft/pbft-catch-up', '!committee.hasHonest(asked)', 'asked.size <= committee.f')],
-    killers: [
-      test(
-        'consensus/pbft/view-changes',
-        'a new PBFT leader that lacks a batch requests it from enough peers to include f + 1 not proven Byzantine',
-      ),
-    ],
+    killers: [test('consensus/pbft/view-changes')],
   },
   {
     name: 'time-unjudged-after-restart',

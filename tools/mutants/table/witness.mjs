@@ -45,13 +45,7 @@ export const WITNESS = [
     section: '8',
     rule: 'The witness also compares the votes inside certificates.',
     patches: [patch('evidence/witness/witness', '.flatMap((signed) => this.observe(signed))', '.flatMap(() => [])')],
-    killers: [
-      seeds(1000, ['watchdog-owed'], liar(0, 'equivocating-leader')),
-      test(
-        'evidence/witness/new-views',
-        'reports a member whose PREPARE, embedded in a VIEW-CHANGE, conflicts with a PREPARE seen from it earlier',
-      ),
-    ],
+    killers: [seeds(1000, ['watchdog-owed'], liar(0, 'equivocating-leader')), test('evidence/witness/new-views')],
   },
   {
     name: 'witness-forgets-who-was-ahead',
@@ -103,11 +97,6 @@ export const WITNESS = [
         'viewChanges.length < 1 ||',
       ),
     ],
-    killers: [
-      test(
-        'evidence/witness/new-views',
-        'accepts a NEW-VIEW with the prepared batch, when the VIEW-CHANGEs arrive later',
-      ),
-    ],
+    killers: [test('evidence/witness/new-views')],
   },
 ];

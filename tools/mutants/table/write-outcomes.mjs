@@ -1,6 +1,6 @@
 import { patch, test } from './build.mjs';
 
-/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[spec: string, title?: string]} killer */
 const mutant = (name, rule, [file, find, replace], [spec, title]) => ({
   name,
   section: '13',
@@ -31,13 +31,13 @@ export const WRITE_OUTCOMES = [
     'proposal-refused-by-one',
     'A client reports a signed proposal as rejected only if f + 1 members reject it.',
     [SIGNED_WRITE, '?? 0) > this.f', '?? 0) > 0'],
-    [OUTCOME, 'has an unknown outcome when the only member refuses'],
+    [OUTCOME],
   ),
   mutant(
     'refusal-hides-lost-answer',
     'A client does not report a rejection if an earlier attempt may have succeeded.',
     [SIGNED_WRITE, ' && !this.mayBeAccepted', ''],
-    [OUTCOME, 'has an unknown outcome when two members refuse after one has hung up'],
+    [OUTCOME],
   ),
   mutant(
     'signed-write-turned-away',
@@ -70,19 +70,19 @@ export const WRITE_OUTCOMES = [
     'proxy-error-is-refusal',
     "An HTTP error without a member's error code is not treated as a rejection.",
     [OUTCOME, "thrown.code !== '' &&", ''],
-    [OUTCOME, 'reports "outcome unknown" and does not retry after an HTTP 408 response from a proxy'],
+    [OUTCOME],
   ),
   mutant(
     'lost-connection-never-left',
     'Only a failure before the connection was established proves that a request was not sent.',
     ['client/swarm/links/fetch-failure', "syscall === 'connect' ||", 'syscall !== undefined ||'],
-    [OUTCOME, 'reports "outcome unknown" and does not retry after a lost connection'],
+    [OUTCOME],
   ),
   mutant(
     'client-follows-redirect',
     'A client does not follow HTTP redirects.',
     ['client/swarm/links/http-exchange', "redirect: 'manual', ", ''],
-    ['client/swarm/links/http-link', 'does not follow redirects'],
+    ['client/swarm/links/http-link'],
   ),
   mutant(
     'answer-without-limit',

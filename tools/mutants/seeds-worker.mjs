@@ -2,14 +2,7 @@ import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 
 /** @import { Violation } from '../../libs/testing/simulator/src/index' */
-
-/**
- * `node run-seeds.mjs BUNDLE JSON` runs in a separate process for each mutant. It runs seeds until one of the given
- * rules is violated (any rule, with `rules: 'any'`), and prints the Outcome as JSON.
- */
-const [, , bundle = '', request = '{}'] = process.argv;
-const { options, seeds, rules } = JSON.parse(request);
-const { runSchedule } = createRequire(import.meta.url)(bundle);
+/** @import { SeedSearch } from './types' */
 
 /**
  * Returns true if the engine threw an unexpected exception, such as a TypeError. Such an exception does not count as
@@ -18,7 +11,9 @@ const { runSchedule } = createRequire(import.meta.url)(bundle);
 const isAccident = (/** @type {Violation} */ { rule, text }) =>
   rule === 'engine-throws' && !text.startsWith('InvariantError');
 
-function run() {
+/** Runs seeds until one of the rules is violated. @param {string} bundle @param {SeedSearch} search */
+function run(bundle, { options, seeds, rules }) {
+  const { runSchedule } = createRequire(import.meta.url)(bundle);
   let tried = 0;
   for (const seed of seeds) {
     tried++;
@@ -34,6 +29,12 @@ function run() {
   return { verdict: 'survived', seeds: tried, reason: `${tried} seeds break none of its rules` };
 }
 
-const startedMs = performance.now();
-const outcome = run();
-console.log(JSON.stringify({ ...outcome, durationMs: performance.now() - startedMs }));
+// Each message names a bundle of the simulator, and gets an Outcome as its response.
+process.on('message', (/** @type {SeedSearch & { readonly bundle: string }} */ request) => {
+  const startedMs = performance.now();
+  try {
+    process.send?.({ ...run(request.bundle, request), durationMs: performance.now() - startedMs });
+  } catch (error) {
+    process.send?.({ fault: String(error) });
+  }
+});
