@@ -213,6 +213,7 @@ const TIME_STAMPS = [
   'apps/consensus-node/src/testing/fake-sharing.ts',
   'apps/consensus-node/src/api/local-operator.ts',
   'apps/test-kit/src/swarm-clock.ts',
+  'tools/checks/workspace.mjs',
   'apps/orchestrator/src/{orchestrator,status/security-status}.ts',
   'apps/security-monitor/src/security-monitor.ts',
   'apps/memory-logger/src/{memory-logger,log/alarm,api/log-api}.ts',

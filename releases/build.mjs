@@ -32,6 +32,12 @@ export function buildRelease({ name, commit }) {
   must(spawnSync('tar', ['-x'], { cwd: making, input: sources }), `unpacking ${name}`);
   symlinkSync(join(ROOT, 'node_modules'), join(making, 'node_modules'), 'dir');
   must(spawnSync(process.execPath, ['scripts/build.mjs'], { cwd: making }), `building ${name}`);
-  renameSync(making, folder);
+  try {
+    renameSync(making, folder);
+  } catch (error) {
+    // Another test run has built the same release meanwhile.
+    if (!existsSync(folder)) throw error;
+    rmSync(making, { recursive: true });
+  }
   return folder;
 }

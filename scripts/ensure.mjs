@@ -16,14 +16,12 @@ import {
 import { delimiter, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { givenSetting } from './given.mjs';
+import { SetupError } from './setup-error.mjs';
+
+export { SetupError };
 
 /** The repository's root directory. */
 export const ROOT = fileURLToPath(new URL('..', import.meta.url));
-
-/** A setup problem that the user can fix. The message is one sentence that explains how. */
-export class SetupError extends Error {
-  name = 'SetupError';
-}
 
 const NODE_MIN = [20, 19];
 /** The directory for the programs that the tests download. */

@@ -5,12 +5,12 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { hasPassed } from '../tools/checks/results.mjs';
 import { ROOT, SetupError, withSetupErrors } from './ensure.mjs';
 import { imageRegistry } from './packages/archives.mjs';
 import { ARCHIVES, PACKED, VERSION } from './packages/manifest.mjs';
 import { output } from './packages/programs.mjs';
 import { readTestPlan } from './test-plan.mjs';
+import { DEFAULT_SEED } from './test-run.mjs';
 
 const packed = (name) => join(ROOT, PACKED, name);
 
@@ -31,17 +31,12 @@ function cleanRevision() {
   return output('git', ['rev-parse', 'HEAD']).trim();
 }
 
-/** Throws unless the gate and every part of `.ci/full` have passed on this commit. @param {string} revision */
-function requireChecks(revision) {
-  const parts = Object.keys(readTestPlan().full).filter((part) => !hasPassed(ROOT, part, revision));
-  const commands = [
-    ...(hasPassed(ROOT, 'gate', revision) ? [] : ['.ci/run']),
-    ...(parts.length === 0 ? [] : [`.ci/full ${parts.join(' ')}`]),
-  ];
-  if (commands.length > 0)
-    throw new SetupError(
-      `A release requires all checks to pass on its commit. Run these first:\n${commands.join('\n')}`,
-    );
+/** Throws unless every check of `.ci/full` has passed with the inputs that it has now. */
+async function requireChecks() {
+  const { parts, passes } = await readTestPlan(DEFAULT_SEED);
+  const open = parts.filter(({ checks }) => !checks.every((check) => passes.has(check))).map(({ name }) => name);
+  if (open.length > 0)
+    throw new SetupError(`A release requires every check to pass. Run .ci/full first, for ${open.join(', ')}.`);
 }
 
 async function imagesOf(registry, revision) {
@@ -94,7 +89,7 @@ await withSetupErrors(async () => {
   const buildsImages = options.length === 0;
   const registry = imageRegistry();
   const revision = cleanRevision();
-  requireChecks(revision);
+  await requireChecks();
   if (buildsImages && spawnSync('docker', ['info']).status !== 0)
     throw new SetupError(
       'No Docker engine responds: start one, or run `npm run release -- --no-images` to print the build commands instead.',

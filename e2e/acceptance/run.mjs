@@ -12,6 +12,7 @@ import {
   ensureNode,
   withSetupErrors,
 } from '../../scripts/ensure.mjs';
+import { exclusively } from '../../scripts/setup-lock.mjs';
 import { runOnTestHost } from '../../tools/test-host/test-host.mjs';
 
 /** `node e2e/acceptance/run.mjs [NAME...] [--JEST-OPTION...]` runs the suites whose file names begin with a NAME, or all. */
@@ -28,7 +29,7 @@ await withSetupErrors(async () => {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
-  ensureNginx();
+  exclusively(ensureNginx);
   buildRelease(RELEASES.at(-1));
   Object.assign(process.env, { NATS_SERVER_BIN: ensureNatsServer(), CHROMIUM_BIN: ensureChromium() });
 

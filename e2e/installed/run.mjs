@@ -11,8 +11,8 @@ import { imageRegistry, pack } from '../../scripts/packages/archives.mjs';
  */
 await withSetupErrors(async () => {
   const specs = process.argv.slice(2).filter((argument) => argument.endsWith('.spec.ts'));
-  // The specs of the gate and of other platforms need only the two npm packages, and no Helm.
-  const isNpmOnly = specs.length > 0 && specs.every((path) => /\.gate\.spec\.ts$|installed\/platforms\//.test(path));
+  // The specs of other platforms need only the two npm packages, and no Helm.
+  const isNpmOnly = specs.length > 0 && specs.every((path) => path.includes('installed/platforms/'));
   await pack(isNpmOnly ? ['command', 'client'] : []);
   const env = {
     ...process.env,

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureFromConda, ROOT, TOOLS } from '../ensure.mjs';
+import { exclusively } from '../setup-lock.mjs';
 import { output } from './programs.mjs';
 
 const FLIT_VERSION = '4.0.2';
@@ -31,7 +32,7 @@ export function ensureBuildPython() {
  * @param {string} [source] the directory with pyproject.toml
  */
 export function buildPython(target, source = join(ROOT, 'clients/python')) {
-  const { command, path } = ensureBuildPython();
+  const { command, path } = exclusively(ensureBuildPython);
   const env = { ...process.env, PYTHONPATH: path, SOURCE_DATE_EPOCH };
   output(command, ['-c', BUILD, target], { cwd: source, env });
 }

@@ -2,16 +2,22 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { addReports, EMPTY_REPORT, withFailure } from './report.mjs';
-import { runStep } from './run-step.mjs';
 
 /** @import { Report, Step } from './types' */
 
-/** @param {Step} step @param {string} root @param {NodeJS.ProcessEnv} env @returns {Promise<Report>} */
-async function runInBackground(step, root, env) {
-  const script = join(root, 'tools/checks/background-step.mjs');
-  const child = fork(script, [JSON.stringify(step)], { cwd: root, env, execArgv: [] });
+/**
+ * Runs a step without blocking this process.
+ *
+ * @param {Step} step @param {string} root @param {NodeJS.ProcessEnv} env
+ * @param {number | 'inherit'} output the file descriptor for the step's output
+ * @returns {Promise<Report>}
+ */
+export async function forkStep(step, root, env, output = 'inherit') {
+  const script = join(root, 'tools/checks/forked-step.mjs');
+  const child = fork(script, { cwd: root, env, execArgv: [], stdio: ['ignore', output, output, 'ipc'] });
   let report = withFailure(EMPTY_REPORT, `${step.name}: the step ended without a report`);
   child.on('message', (message) => (report = /** @type {Report} */ (message)));
+  child.send(step);
   await once(child, 'close');
   return report;
 }
@@ -26,9 +32,13 @@ async function runInBackground(step, root, env) {
  * @returns {Promise<Report>}
  */
 export async function runSteps(steps, root, env, onStart) {
-  const reports = steps.map((step) => {
+  /** @type {Promise<Report>[]} */
+  const reports = [];
+  for (const step of steps) {
     onStart(step);
-    return step.background ? runInBackground(step, root, env) : runStep(step, root, env);
-  });
+    const report = forkStep(step, root, env);
+    reports.push(report);
+    if (!step.background) await report;
+  }
   return (await Promise.all(reports)).reduce(addReports, EMPTY_REPORT);
 }

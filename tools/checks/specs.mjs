@@ -54,3 +54,22 @@ export function findSpecs(root, prefix = '') {
     .filter((path) => /\.spec\.tsx?$/.test(path))
     .sort();
 }
+
+/** Returns true if `path` is the file, or a directory above it. A directory ends with a slash. */
+export const isAt = (/** @type {string} */ file, /** @type {string} */ path) =>
+  path.endsWith('/') ? file.startsWith(path) : file === path;
+
+/**
+ * Returns the specs at the paths. Throws if a path has none, so that a renamed suite is not silently left out.
+ *
+ * @param {readonly string[]} paths files or directories
+ * @param {readonly string[]} specs all spec files
+ */
+export function specsAt(paths, specs) {
+  return paths.flatMap((path) => {
+    const found = specs.filter((spec) => isAt(spec, path));
+    if (found.length === 0)
+      throw new Error(`there is no spec at ${path}: update the list in tools/checks that names it`);
+    return found;
+  });
+}

@@ -1,4 +1,4 @@
-const { writeFileSync } = require('node:fs');
+const { appendFileSync, writeFileSync } = require('node:fs');
 const { relative, resolve, sep } = require('node:path');
 const { stripVTControlCharacters } = require('node:util');
 
@@ -7,11 +7,22 @@ const PROGRESS_INTERVAL_MS = 10_000;
 /** @param {string} path */
 const nameOf = (path) => relative(resolve(__dirname, '../..'), path).split(sep).join('/');
 
-/** Prints progress and failures, and writes the totals and the time of each suite to the file TEST_REPORT. */
+/** Returns true if the suite has tests, and all of them have passed. */
+const hasPassed = ({ testExecError, failureMessage, testResults: tests }) =>
+  !testExecError && !failureMessage && tests.length > 0 && tests.every(({ status }) => status === 'passed');
+
+/**
+ * Prints progress and failures, and writes the totals and the time of each suite to the file TEST_REPORT. It appends
+ * each suite to the file TEST_PROGRESS as soon as it has passed.
+ */
 module.exports = class {
   #printedMs = performance.now();
+  #progressFile = process.env.TEST_PROGRESS;
 
-  onTestResult({ path }, { failureMessage, console: logged = [] }, { testResults, numTotalTestSuites }) {
+  onTestResult({ path }, result, { testResults, numTotalTestSuites }) {
+    const { failureMessage, console: logged = [], times } = result;
+    if (this.#progressFile && hasPassed(result))
+      appendFileSync(this.#progressFile, `${JSON.stringify({ name: nameOf(path), ...times })}\n`);
     if (failureMessage) {
       const text = [`FAIL ${nameOf(path)}`, failureMessage, ...logged.map(({ message }) => message)].join('\n');
       console.log(process.stdout.isTTY ? text : stripVTControlCharacters(text));

@@ -2,7 +2,7 @@ const { existsSync, readFileSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 const { setTimeout: pause } = require('node:timers/promises');
 
-// A ticket executor for ticket-databases.gate.spec.ts. Each input line is a JSON request to execute one ticket, and each
+// A ticket executor for ticket-databases.spec.ts. Each input line is a JSON request to execute one ticket, and each
 // output line is a response. database-executor.py is the Python equivalent.
 const { client, servers, folder, driver, place } = JSON.parse(process.argv[2]);
 const { connect, fileStore, guarded, postgresStore, sqliteStore } = require(client);

@@ -1,4 +1,4 @@
-"""A ticket executor for ticket-databases.gate.spec.ts. Each input line asks it to execute one ticket."""
+"""A ticket executor for ticket-databases.spec.ts. Each input line asks it to execute one ticket."""
 
 import contextlib
 import json

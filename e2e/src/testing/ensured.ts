@@ -12,11 +12,14 @@ export interface Python {
 }
 
 function ensured(name: string, file = 'ensure.mjs'): unknown {
-  const script = pathToFileURL(join(ROOT, 'scripts', file)).href;
-  const task = `import(${JSON.stringify(script)}).then((e) => console.log(JSON.stringify(e.${name}())))`;
+  const url = (script: string): string => JSON.stringify(pathToFileURL(join(ROOT, 'scripts', script)).href);
+  const task = `
+    import { ${name} } from ${url(file)};
+    import { exclusively } from ${url('setup-lock.mjs')};
+    console.log(JSON.stringify(exclusively(${name})));`;
   // The tests run Python without the user's PYTHONPATH, so packages on that path do not count as installed.
   const env = { ...USER_ENVIRONMENT, PYTHONPATH: undefined };
-  return JSON.parse(execFileSync(process.execPath, ['-e', task], { encoding: 'utf8', env }));
+  return JSON.parse(execFileSync(process.execPath, ['--input-type=module', '-e', task], { encoding: 'utf8', env }));
 }
 
 /** Finds or installs a Python with the packages that the examples need. Throws if that fails. */

@@ -1,0 +1,75 @@
+// The set-up and the summary that `npm test`, `.ci/run`, `.ci/full` and `.ci/affected` share.
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { EMPTY_REPORT, summaryOf, withFailure } from '../tools/checks/report.mjs';
+import { startStopwatch } from '../tools/testing/stopwatch.cjs';
+import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode } from './ensure.mjs';
+import { givenSetting } from './given.mjs';
+
+/** @import { Report } from '../tools/checks/types' */
+
+const SEED_MAX = 2 ** 31 - 1;
+export const DEFAULT_SEED = '1';
+
+/** @type {import('../tools/checks/gate-plan.mjs').Setting} */
+export const SETTING = {
+  reporter: join(ROOT, 'tools/jest/reporter.cjs'),
+  node: /^ARG NODE_IMAGE=node:([\d.]+)/m.exec(readFileSync(join(ROOT, 'Dockerfile'), 'utf8'))[1],
+};
+
+/** Downloads the Node.js of the images, which two steps that start together would otherwise both do. */
+export function ensureImageNode() {
+  if (spawnSync(join(ROOT, '.ci/with-node'), [SETTING.node, 'true'], { stdio: 'inherit' }).status !== 0)
+    throw new SetupError(`Node.js ${SETTING.node} could not be downloaded: see the message above.`);
+}
+
+/** @returns {string} */
+export function chosenSeed() {
+  const seed = givenSetting('CONCORDAT_SEED') || DEFAULT_SEED;
+  if (!/^\d+$/.test(seed) || Number(seed) > SEED_MAX)
+    throw new SetupError(`CONCORDAT_SEED is ${seed}, but must be a whole number from 0 to ${SEED_MAX}.`);
+  return seed;
+}
+
+/**
+ * Installs and builds once, and then calls `run` with the variables for its steps.
+ *
+ * @param {(env: NodeJS.ProcessEnv) => Promise<Report>} run
+ * @returns {Promise<Report>}
+ */
+export async function withSetUp(run) {
+  const seed = chosenSeed();
+  const elapsed = startStopwatch();
+  ensureNode();
+  ensureDependencies();
+  ensureBuilt();
+  const natsServer = ensureNatsServer();
+  // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves a third of each start.
+  const cache = mkdtempSync(join(tmpdir(), 'concordat-bytecode-'));
+  try {
+    const env = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: cache, CONCORDAT_SEED: seed };
+    const report = await run(env);
+    return { ...report, steps: [...report.steps, { name: 'total, with set-up', ...elapsed() }] };
+  } finally {
+    rmSync(cache, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Calls `main`, and ends with the summary of its report, if it returns one. An error counts as a failed test.
+ *
+ * @param {() => Promise<Report | undefined>} main
+ */
+export async function withSummary(main) {
+  const report = await main().catch((error) => {
+    if (!(error instanceof SetupError)) console.error(error);
+    return withFailure(EMPTY_REPORT, error.message);
+  });
+  if (report === undefined) return;
+  // As a step of another run, this run leaves the summary to that run.
+  if (process.env.TEST_REPORT) writeFileSync(process.env.TEST_REPORT, JSON.stringify(report));
+  else console.log(summaryOf(report));
+  process.exitCode = report.failed > 0 ? 1 : 0;
+}
