@@ -8,7 +8,7 @@ import {
   UnreachableError,
 } from '@concordat/client/browser-client';
 import { AFTER_ALL_EPOCHS, browserEpochStore } from '@concordat/client/proofs';
-import { createSignedTickets } from '@concordat/client/signed-access';
+import { createSignedAccess, sendVote } from '@concordat/client/signed-access';
 import { portableClientSigner } from '@concordat/crypto/portable';
 import { errorMessage } from '@concordat/protocol';
 import { type ask, Refused } from './feed/requests';
@@ -17,7 +17,7 @@ import type { ShownAction } from './model/shown-action';
 // The page loads this module only if the user has a signing key, or opens large arguments.
 
 type AskServer = typeof ask;
-type Link = Parameters<typeof createSignedTickets>[0];
+type Link = Parameters<typeof createSignedAccess>[0];
 
 const VOTE_TIMEOUT_MS = 20_000;
 
@@ -102,12 +102,13 @@ export async function openVoter(askServer: AskServer, seed: Uint8Array): Promise
     ...{ createSession: () => portableClientSigner(genesis), isKeyShared: true },
     epochStore: browserEpochStore,
   };
-  // A whole SwarmClient would add ballots and proposals to the bundle.
-  const tickets = createSignedTickets(linkThrough(askServer), trust, new AbortController().signal);
+  // A whole SwarmClient would add ballots, proposals and all calls for tickets to the bundle.
+  const { channel } = createSignedAccess(linkThrough(askServer), trust, new AbortController().signal).stateParts;
   return {
-    id: tickets.id ?? '',
+    id: channel.id ?? '',
     faultOf: problemWith,
     failureText,
-    vote: (action, approve, reason) => tickets.vote(covered(action), approve, { reason, timeoutMs: VOTE_TIMEOUT_MS }),
+    vote: (action, approve, reason) =>
+      sendVote(channel, covered(action), approve, { reason, timeoutMs: VOTE_TIMEOUT_MS }),
   };
 }

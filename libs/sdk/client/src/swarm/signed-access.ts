@@ -1,5 +1,4 @@
 import { SignedChannel } from '../state/signed-channel';
-import { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketParts } from '../tickets/ticket-parts';
 import { type Nonces, noncesFrom } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
@@ -7,6 +6,8 @@ import { call, type SwarmLink } from './links/link';
 import { Proofs } from './proofs';
 import { Submitter } from './submitter';
 import type { Trust } from './trust';
+
+export { sendVote } from '../tickets/send-vote';
 
 /** The parts of a client that sign its requests and verify the responses. */
 export interface SignedAccess {
@@ -25,9 +26,4 @@ export function createSignedAccess(link: SwarmLink, trust: Trust, closed: AbortS
   const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed });
   const stateParts = { channel, closed, checks: { trust, proofs } };
   return { proofs, submitter, nonces, confirmer: channel.confirmer, stateParts };
-}
-
-/** Creates only the tickets of such a client, for a bundle that must stay small. */
-export function createSignedTickets(link: SwarmLink, trust: Trust, closed: AbortSignal): SwarmTickets {
-  return new SwarmTickets(createSignedAccess(link, trust, closed).stateParts);
 }

@@ -25,6 +25,7 @@ import { awaitApproval } from './await-approval';
 import { fetchReceipt } from './fetch-receipt';
 import { lookUpKeys } from './key-lookup';
 import { type ArgumentsSender, askWithArguments, createSenders, readArguments } from './large-arguments';
+import { sendVote } from './send-vote';
 import { ticketChanges, waitForTicket } from './ticket-changes';
 import { TicketFeeds } from './ticket-feeds';
 import { type TicketId, ticketIdOf } from './ticket-id';
@@ -289,20 +290,12 @@ export class SwarmTickets {
    * ```
    */
   async vote(
-    { id, digest, cost_max: costMax }: Pick<Ticket, 'id' | 'digest' | 'cost_max'>,
+    ticket: Pick<Ticket, 'id' | 'digest' | 'cost_max'>,
     approve: boolean,
     options: CallOptions & { readonly reason?: string | undefined } = {},
   ): Promise<Ticket> {
     checkOptions('tickets.vote', options);
-    const request = {
-      op: 'vote',
-      ticket: ticketIdOf(id),
-      digest,
-      cost_max: costMax,
-      approve,
-      reason: options.reason,
-    } as const;
-    return (await order(this.channel, request, options)).ticket;
+    return sendVote(this.channel, ticket, approve, options);
   }
 
   /** Cancels a ticket that has not started, and resolves with it. Only its requester or an operator may do so. */
