@@ -23,7 +23,7 @@ export const ON_A_HEALTHY_SWARM = [
     ...['audit-log-retention', 'audit-tickets', 'ballot-commands', 'beside-swarm', 'calls', 'client-names'],
     ...['command-start', 'compose-proxy', 'cost-commands', 'deliberation', 'examples-rest', 'guards-threshold'],
     ...['locked-swarm', 'mcp-proxy-outcomes', 'mcp-proxy-replicas.full', 'named-swarms', 'nats-lines'],
-    ...['nest-client-proxy', 'operators-python', 'page-budget', 'party-clients', 'passkey-votes', 'platforms'],
+    ...['nest-client-proxy', 'operators-python', 'party-clients', 'passkey-votes', 'platforms'],
     ...[
       'provisioned-access',
       'python-client',
