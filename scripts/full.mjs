@@ -90,7 +90,10 @@ await withSummary(async () => {
   const { values: options, positionals: args } = readArguments();
   if (options.help) return void console.log(USAGE);
   if (options.files && !options.affected) throw new SetupError(`--files is an option of .ci/affected.\n${USAGE}`);
-  const { workspace, checks, parts, times, passes } = await readTestPlan(chosenSeed());
+  const { workspace, checks, parts, times, passes } = await readTestPlan({
+    ...process.env,
+    CONCORDAT_SEED: chosenSeed(),
+  });
   if (options['save-times'])
     return void writeFileSync(TIMES_FILE, `${JSON.stringify(timesOf(checks, passes, times), null, 2)}\n`);
 

@@ -33,7 +33,7 @@ function cleanRevision() {
 
 /** Throws unless every check of `.ci/full` has passed with the inputs that it has now. */
 async function requireChecks() {
-  const { parts, passes } = await readTestPlan(DEFAULT_SEED);
+  const { parts, passes } = await readTestPlan({ CONCORDAT_SEED: DEFAULT_SEED });
   const open = parts.filter(({ checks }) => !checks.every((check) => passes.has(check))).map(({ name }) => name);
   if (open.length > 0)
     throw new SetupError(`A release requires every check to pass. Run .ci/full first, for ${open.join(', ')}.`);

@@ -3,14 +3,19 @@ import { join } from 'node:path';
 import { checksOf } from '../tools/checks/full-plan.mjs';
 import { partsOf } from '../tools/checks/parts.mjs';
 import { findSpecs } from '../tools/checks/specs.mjs';
+import { OPTIONS } from '../tools/jest/surroundings.cjs';
 import { MUTANTS } from '../tools/mutants/table/index.mjs';
 import { ROOT, ensureDependencies, ensureNode } from './ensure.mjs';
 import { SETTING } from './test-run.mjs';
 
 export const TIMES_FILE = join(ROOT, 'tools/checks/times.json');
 
-/** Returns the checks of `.ci/full` in this checkout, with their stored times and passes. @param {string} seed */
-export async function readTestPlan(seed) {
+/**
+ * Returns the checks of `.ci/full` in this checkout, with their stored times and passes.
+ *
+ * @param {NodeJS.ProcessEnv} env the variables of the run. A pass counts only for the same options of the tests.
+ */
+export async function readTestPlan(env) {
   ensureNode();
   ensureDependencies();
   Object.assign(process.env, {
@@ -25,5 +30,6 @@ export async function readTestPlan(seed) {
   const workspace = await readWorkspace(ROOT);
   const checks = checksOf(findSpecs(ROOT), MUTANTS, SETTING);
   const times = JSON.parse(readFileSync(TIMES_FILE, 'utf8'));
-  return { workspace, checks, times, parts: partsOf(checks, times), passes: new Passes(workspace, seed) };
+  const settings = Object.fromEntries(OPTIONS.map((name) => [name, env[name] || undefined]));
+  return { workspace, checks, times, parts: partsOf(checks, times), passes: new Passes(workspace, settings) };
 }

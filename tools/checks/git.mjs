@@ -29,7 +29,7 @@ export function changedFiles(root, base) {
       `${base} is not a commit that shares history with HEAD: check the name, or run \`git fetch --unshallow\`.`,
     );
   return [
-    ...paths(root, 'diff', '-z', '--name-only', '--no-renames', stdout.trim(), '--'),
+    ...paths(root, 'diff', '-z', '--name-only', '--no-renames', '--relative', stdout.trim(), '--'),
     ...paths(root, ...UNTRACKED),
   ];
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashArray } from '@nx/devkit';
 import { Inputs } from './inputs.mjs';
@@ -8,19 +8,19 @@ import { Inputs } from './inputs.mjs';
 
 /** The latest pass of a check. @typedef {{ name: string, key: string, wallMs: number }} Pass */
 
-/** The stored passes of a checkout. A pass counts while the check's command, the seed and all its inputs are the same. */
+/** The stored passes of a checkout. A pass counts while the check's command, the settings and all its inputs are the same. */
 export class Passes {
   #workspace;
-  #seed;
+  #settings;
   #inputs;
   #folder;
   /** @type {Map<string, string>} */
   #scopeHashes = new Map();
 
-  /** @param {Workspace} workspace @param {string} seed */
-  constructor(workspace, seed) {
+  /** @param {Workspace} workspace @param {object} settings the variables with the tests' options, such as the seed */
+  constructor(workspace, settings) {
     this.#workspace = workspace;
-    this.#seed = seed;
+    this.#settings = { ...settings, platform: `${process.platform}-${process.arch}` };
     this.#inputs = new Inputs(workspace);
     this.#folder = join(workspace.root, '.concordat', 'checks', 'passes');
   }
@@ -32,8 +32,12 @@ export class Passes {
 
   /** Returns the check's latest pass, which may have had other inputs. @param {Check} check @returns {Pass | undefined} */
   latest(check) {
-    const file = this.#fileOf(check);
-    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+    try {
+      return JSON.parse(readFileSync(this.#fileOf(check), 'utf8'));
+    } catch {
+      // The file is missing, or a crash has left it incomplete.
+      return undefined;
+    }
   }
 
   /**
@@ -51,9 +55,7 @@ export class Passes {
     mkdirSync(this.#folder, { recursive: true });
     for (const { check, wallMs } of passed) {
       if (written.some((file) => this.#inputs.has(check, file))) continue;
-      const file = this.#fileOf(check);
-      writeFileSync(`${file}.${process.pid}`, JSON.stringify({ name: check.name, key: this.#keyOf(check), wallMs }));
-      renameSync(`${file}.${process.pid}`, file);
+      writeFileSync(this.#fileOf(check), JSON.stringify({ name: check.name, key: this.#keyOf(check), wallMs }));
     }
   }
 
@@ -72,7 +74,7 @@ export class Passes {
     const { step, mutant } = check;
     const own = this.#inputs.ownFiles(check).map((file) => this.#workspace.hashes.get(file));
     const scopes = this.#inputs.scopesOf(check).map((scope) => this.#hashOf(scope));
-    return hashArray([JSON.stringify({ seed: this.#seed, step, mutant, own, scopes })]);
+    return hashArray([JSON.stringify({ settings: this.#settings, step, mutant, own, scopes })]);
   }
 
   /** @param {Scope} scope */

@@ -97,4 +97,4 @@ function enterSurroundings() {
   };
 }
 
-module.exports = { enterSurroundings };
+module.exports = { enterSurroundings, OPTIONS };

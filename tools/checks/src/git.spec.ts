@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { changedFiles } from '../git.mjs';
@@ -40,6 +40,12 @@ describe('the files that changed since a base commit', () => {
     commit('on main');
     git('checkout', 'topic');
     expect(changedFiles(root, 'main')).toEqual(['on topic']);
+  });
+
+  it('are relative to a checkout that is a subdirectory of the repository', () => {
+    mkdirSync(join(root, 'inner'));
+    commit('inner/file', 'outer');
+    expect(changedFiles(join(root, 'inner'), 'main')).toEqual(['file']);
   });
 
   it.each(['no-such-branch', '--all', ''])('are an error, not an empty list, if the base is "%s"', (base) => {

@@ -1,6 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { until } from '@concordat/until';
@@ -45,7 +54,7 @@ function readPasses(seed = '1'): Passes {
     hashes: new Map([...files].map((file) => [file, readFileSync(join(root, file), 'utf8')])),
     tableFiles: new Map(),
   };
-  return new Passes(workspace, seed);
+  return new Passes(workspace, { seed });
 }
 
 beforeEach(() => {
@@ -78,6 +87,13 @@ describe('a stored pass', () => {
   it('does not count after an input was deleted', () => {
     readPasses().add([{ check, wallMs: 1 }]);
     files.delete('libs/core/b/src/b.ts');
+    expect(readPasses().has(check)).toBe(false);
+  });
+
+  it('does not count if a crash has left its file empty', () => {
+    readPasses().add([{ check, wallMs: 1 }]);
+    const folder = join(root, '.concordat/checks/passes');
+    for (const name of readdirSync(folder)) writeFileSync(join(folder, name), '');
     expect(readPasses().has(check)).toBe(false);
   });
 

@@ -13,7 +13,7 @@ let workspace: Workspace;
 // Nx needs a process outside Jest's sandbox.
 const PRINT_PLAN = `
   import { readTestPlan } from './scripts/test-plan.mjs';
-  const { checks, workspace } = await readTestPlan('1');
+  const { checks, workspace } = await readTestPlan({});
   console.log(JSON.stringify({ checks, workspace }, (_, value) => (value instanceof Map ? [...value] : value)));`;
 
 beforeAll(() => {
