@@ -1,20 +1,18 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { CLI } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 
-const KB = 1024;
-
 /** One line that testing/loaded-code.cjs writes. */
 interface Loaded {
   readonly command: string;
-  readonly bytes: number;
+  readonly chunks: readonly string[];
   readonly hasFetch: boolean;
 }
 
@@ -59,27 +57,70 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
+/** Returns the source files of a bundled file, relative to the repository. Only the bundler's own code has no map. */
+function sourcesOf(chunk: string): string[] {
+  if (!existsSync(`${chunk}.map`)) return [];
+  const { sources } = JSON.parse(readFileSync(`${chunk}.map`, 'utf8')) as { sources: string[] };
+  return sources.map((source) => relative(ROOT, resolve(dirname(chunk), source)));
+}
+
+const packageOf = (source: string): string[] => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.slice(1) ?? [];
+
+/** The parts that only long-running or rare commands need. */
+const HEAVY_PARTS = [
+  'libs/core/consensus/',
+  'libs/features/sandbox/',
+  'libs/operations/local-swarm/src/supervisor/',
+  'libs/operations/provisioning/',
+  'libs/platform/api/src/operations/',
+  'libs/platform/storage/',
+  'libs/sdk/agent-tools/',
+  'libs/testing/',
+];
+const STATE_PARTS = ['libs/features/shared-state/', 'libs/sdk/client/src/state/'];
+const PROGRAM_PARTS = ['apps/cli/src/program.ts', 'libs/core/protocol/', 'libs/platform/crypto/'];
+const ALL_PARTS = [...HEAVY_PARTS, ...STATE_PARTS, ...PROGRAM_PARTS];
+const STATE_PACKAGES = ['commander', '@noble/hashes'];
+/** `cross-spawn` and its dependencies. */
+const SPAWN_PACKAGES = ['cross-spawn', 'isexe', 'path-key', 'shebang-command', 'shebang-regex', 'which'];
+
 describe('the code that the CLI loads at startup', () => {
-  // Each limit is less than the present size plus any of: zod, the NATS client, ws, the curves, ora.
-  it.each([
-    { line: '--version', command: '--version', bytesMax: 30 * KB },
-    { line: 'reaper', command: 'reaper', bytesMax: 30 * KB },
-    { line: 'lock job -- true', command: 'warden', bytesMax: 40 * KB },
-    { line: '--help', command: '--help', bytesMax: 400 * KB },
-    { line: 'state get color', command: 'state', bytesMax: 860 * KB },
-    { line: 'lock job -- true', command: 'lock', bytesMax: 860 * KB },
-  ])('stays below the size limit when run as `concordat $command`', async ({ line, command, bytesMax }) => {
-    const file = join(home, `${command}.jsonl`);
-    const preload = `--require ${JSON.stringify(join(__dirname, 'testing/loaded-code.cjs'))}`;
-    const child = start([CLI, ...line.split(' ')], { NODE_OPTIONS: preload, LOADED_CODE: file });
-    child.stdin.end();
-    expect(await resultOf(child)).toEqual(SUCCESS);
-    const lines = readFileSync(file, 'utf8').trim().split('\n');
-    const loaded = lines.map((each) => JSON.parse(each) as Loaded).find((each) => each.command === command);
-    expect(loaded?.hasFetch).toBe(false);
-    expect(loaded?.bytes).toBeGreaterThan(0);
-    expect(loaded?.bytes).toBeLessThan(bytesMax);
+  it('is checked only for parts that the bundle contains', () => {
+    const folder = dirname(CLI);
+    const sources = readdirSync(folder).flatMap((name) => sourcesOf(join(folder, name)));
+    expect(ALL_PARTS.filter((part) => !sources.some((source) => source.startsWith(part)))).toEqual([]);
   });
+
+  // A command must not load any other package, such as zod, the NATS client, ws, the curves or ora.
+  it.each([
+    { line: '--version', command: '--version', packages: [], forbidden: ALL_PARTS },
+    { line: 'reaper', command: 'reaper', packages: [], forbidden: ALL_PARTS },
+    { line: 'lock job -- true', command: 'warden', packages: [], forbidden: ALL_PARTS },
+    { line: '--help', command: '--help', packages: ['commander'], forbidden: [...HEAVY_PARTS, ...STATE_PARTS] },
+    { line: 'state get color', command: 'state', packages: STATE_PACKAGES, forbidden: HEAVY_PARTS },
+    {
+      line: 'lock job -- true',
+      command: 'lock',
+      packages: [...STATE_PACKAGES, ...SPAWN_PACKAGES],
+      forbidden: HEAVY_PARTS,
+    },
+  ])(
+    'has no needless package or part when run as `concordat $command`',
+    async ({ line, command, packages, forbidden }) => {
+      const file = join(home, `${command}.jsonl`);
+      const preload = `--require ${JSON.stringify(join(__dirname, 'testing/loaded-code.cjs'))}`;
+      const child = start([CLI, ...line.split(' ')], { NODE_OPTIONS: preload, LOADED_CODE: file });
+      child.stdin.end();
+      expect(await resultOf(child)).toEqual(SUCCESS);
+      const lines = readFileSync(file, 'utf8').trim().split('\n');
+      const loaded = lines.map((each) => JSON.parse(each) as Loaded).find((each) => each.command === command);
+      expect(loaded?.hasFetch).toBe(false);
+      const sources = loaded?.chunks.flatMap(sourcesOf) ?? [];
+      expect(sources).toContain('apps/cli/src/main.ts');
+      expect(new Set(sources.flatMap(packageOf))).toEqual(new Set(packages));
+      expect(sources.filter((source) => forbidden.some((part) => source.startsWith(part)))).toEqual([]);
+    },
+  );
 });
 
 describe('the CLI started through a symbolic link', () => {
