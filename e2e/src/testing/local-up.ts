@@ -106,6 +106,11 @@ export class LocalUp {
     return new LocalUp(run, folder, run.events, await run.ready());
   }
 
+  /** The process id of `up` itself. */
+  get pid(): number {
+    return this.run.pid;
+  }
+
   /** Returns the URL of a member or a guard. */
   urlOf(name: string): string {
     const { nodes, guards } = this.ready as UpReady;

@@ -7,7 +7,7 @@ type Json = Record<string, unknown>;
 
 /** A proxy that acts as a Byzantine member: it forwards requests to a real member and alters the responses. */
 export class LyingProxy {
-  /** The function that alters the response for a path. */
+  /** The function that alters the response for a path. It can delay the response by returning a promise. */
   lie: (answer: Json, path: string) => unknown = (answer) => answer;
   /** The number of responses sent. */
   answered = 0;
@@ -19,7 +19,7 @@ export class LyingProxy {
       const answer = async (): Promise<void> => {
         const posted = { method: 'POST', headers: { 'content-type': 'application/json' }, body: await text(request) };
         const honest = await fetch(`${member}${path}`, request.method === 'POST' ? posted : {});
-        const reported = JSON.stringify(this.lie((await honest.json()) as Json, path));
+        const reported = JSON.stringify(await this.lie((await honest.json()) as Json, path));
         this.answered++;
         response.writeHead(honest.status, { 'content-type': 'application/json' }).end(reported);
       };

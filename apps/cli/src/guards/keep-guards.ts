@@ -1,3 +1,4 @@
+import { StateError } from '@concordat/client';
 import type { StateClient } from '@concordat/client/internal';
 import {
   GUARD_ROLES,
@@ -7,12 +8,14 @@ import {
   validateAppointment,
 } from '@concordat/guards';
 import { type AppointChange, type OperatorsChange, type TableChange } from '@concordat/protocol';
-import { primitivesOf, readGenesisFile, usageError } from '@concordat/tooling';
+import { CliError, primitivesOf, readGenesisFile, usageError } from '@concordat/tooling';
+import { approveChange, type Applied, type ApprovalOptions } from '../changes/approve-change';
 import { swarmOf } from '../changes/change-file';
 import { type Session } from '../session';
-import { type StateOptions } from '../state/connection';
 import { currentEpochs } from './current-table';
 import { findAppointments, readAppointment } from './find-appointments';
+
+type KeepOptions = ApprovalOptions & { readonly appointment?: readonly string[] };
 
 const raisesThreshold = ({ threshold = 1 }: OperatorsChange): boolean => threshold > 1;
 
@@ -43,10 +46,10 @@ export function guardsToRecord(
 }
 
 /** Extends a change of the operators, so that the guards with a signed appointment survive it, and says so. */
-export async function keepingGuards(
+async function keepingGuards(
   change: OperatorsChange,
   swarm: StateClient,
-  options: StateOptions & { readonly appointment?: readonly string[] },
+  options: KeepOptions,
   session: Session,
 ): Promise<TableChange> {
   if (change.remove === undefined && !raisesThreshold(change)) return change;
@@ -82,4 +85,33 @@ export async function keepingGuards(
     `this change ends signed appointments, so it also records these guards in the member table: ${steps.map((step) => step.node_id).join(', ')}.`,
   );
   return { kind: 'together', changes: [...steps, change] };
+}
+
+const isItemChanged = (thrown: unknown): boolean =>
+  thrown instanceof CliError && thrown.cause instanceof StateError && thrown.cause.reason === 'item_changed';
+
+/**
+ * Approves a change of the operators together with the guards that it must record. Resolves and rejects like
+ * `approveChange`.
+ *
+ * `concordat up` records its guards one by one just after an upgrade to protocol 3. If it records one while this command
+ * signs, members reject the approval as stale. The command then builds the change again, once for each guard at most.
+ */
+export async function approveKeepingGuards(
+  build: (swarm: StateClient) => Promise<OperatorsChange>,
+  options: KeepOptions,
+  session: Session,
+): Promise<Applied> {
+  for (let retries = 0; ; retries++) {
+    let change: TableChange | undefined;
+    const withGuards = async (swarm: StateClient): Promise<TableChange> => {
+      change = await keepingGuards(await build(swarm), swarm, options, session);
+      return change;
+    };
+    try {
+      return await approveChange(withGuards, options, session);
+    } catch (thrown) {
+      if (change?.kind !== 'together' || !isItemChanged(thrown) || retries === GUARD_ROLES.length) throw thrown;
+    }
+  }
 }

@@ -4,8 +4,8 @@ import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
 import { RenamedOption } from '../../arguments/renamed-option';
-import { approvalOptions, approveChange, printApplied, type ApprovalOptions } from '../../changes/approve-change';
-import { keepingGuards } from '../../guards/keep-guards';
+import { approvalOptions, printApplied, type ApprovalOptions } from '../../changes/approve-change';
+import { approveKeepingGuards } from '../../guards/keep-guards';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withRead } from '../../state/connection';
 
@@ -107,6 +107,5 @@ async function change(wanted: Wanted, options: OperatorOptions, session: Session
     ...(add === undefined ? {} : { add: [{ name: add, key: options.publicKey }] }),
     ...(threshold === undefined ? {} : { threshold }),
   });
-  const withGuards = async (swarm: StateClient) => keepingGuards(await build(swarm), swarm, options, session);
-  return printApplied(await approveChange(withGuards, options, session), options, session);
+  return printApplied(await approveKeepingGuards(build, options, session), options, session);
 }
