@@ -260,6 +260,32 @@ const HOST_GLOBALS = [
   ['require', 'Deterministic code imports statically.'],
 ].map(([name, message]) => ({ name, message }));
 
+/** Returns the last name of an operand, such as `protocol` for `member?.protocol ?? 1` or `session.protocol()`. */
+function nameOf(node) {
+  const inner = node.type === 'LogicalExpression' ? node.left : (node.callee ?? node.property ?? node.expression);
+  return inner ? nameOf(inner) : String(node.name ?? node.value);
+}
+const isProtocol = (node) => /(^p|P)rotocol(Version|Of)?$/.test(nameOf(node));
+/** A number or a constant. 0 stands for an unknown protocol, and `PROTOCOL_VERSION` is this build's own protocol. */
+const isFixed = (node) => /^(?!PROTOCOL_VERSION$)[1-9A-Z][\dA-Z_]*$/.test(nameOf(node));
+/**
+ * Rejects a comparison of a protocol with a number or a constant, and any comparison with a row of `FIRST_PROTOCOL`.
+ * This is a separate rule, because a later list for `no-restricted-syntax` replaces an earlier one.
+ */
+const NO_PROTOCOL_COMPARISON = {
+  create(context) {
+    const message = 'Call supports(protocol, feature). A new feature needs its own row in FIRST_PROTOCOL.';
+    const check = (node, operands) => {
+      const readsTable = operands.some((operand) => operand.object?.name === 'FIRST_PROTOCOL');
+      if (readsTable || (operands.some(isProtocol) && operands.some(isFixed))) context.report({ node, message });
+    };
+    return {
+      'BinaryExpression[operator=/^([<>]=?|[!=]==)$/]': (node) => check(node, [node.left, node.right]),
+      'SwitchCase[test]': (node) => check(node, [node.parent.discriminant, node.test]),
+    };
+  },
+};
+
 export default defineConfig(
   globalIgnores(['**/node_modules', '**/dist', '**/coverage', '.nx', '.concordat']),
   { linterOptions: { noInlineConfig: true, reportUnusedDisableDirectives: 'error' } },
@@ -304,6 +330,13 @@ export default defineConfig(
       'no-restricted-properties': ['error', NO_DATE_NOW],
       'no-restricted-syntax': ['error', NO_FOR_IN, CONSTANT_MESSAGE, NO_DATE_OF_NOW],
     },
+  },
+  {
+    files: ['{apps,libs}/**/*.{ts,tsx}'],
+    // The JSON form of a member table omits protocol 1, which is a rule of the encoding and not a feature.
+    ignores: [...SPECS, 'libs/core/protocol/src/{protocol-version,epochs/epoch-table-json}.ts'],
+    plugins: { concordat: { rules: { 'no-protocol-comparison': NO_PROTOCOL_COMPARISON } } },
+    rules: { 'concordat/no-protocol-comparison': 'error' },
   },
   layerRule(['*'], []),
   MEMBER_LAYERS.map((folders, layer) => layerRule(folders, MEMBER_LAYERS.slice(0, layer).flat())),

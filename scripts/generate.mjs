@@ -7,6 +7,7 @@ import { settingsParts } from './settings-parts.mjs';
 // `npm run generate` writes the generated files:
 //
 // - the clients' routes and the API reference, from the table of operations
+// - the Python client's table of protocol features
 // - the tables of settings and error codes, and the command reference
 // - the version and image registry, in files that cannot read package.json
 //

@@ -4,7 +4,7 @@ import { EpochFollower, clientOnBus } from '@concordat/client/internal';
 import type { VerifierPrimitives } from '@concordat/client/verify';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
-import { subjectsOf, type Epochs, hasOperatorThreshold } from '@concordat/protocol';
+import { subjectsOf, supports, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, LogDamage, StorageFailure } from '@concordat/storage';
 import { type LoggerPort } from './api/log-api';
@@ -288,7 +288,7 @@ export class MemoryLogger implements LoggerPort {
       record: (note) => this.record(ticketEvent(note)),
       settle: async (revision) => {
         // No change is applied before protocol 3, so those revisions must not count as a gap after an upgrade.
-        const hasNoChanges = !hasOperatorThreshold(follower.epochs.newest.table);
+        const hasNoChanges = !supports(follower.epochs.newest.table, 'pendingChanges');
         await this.journal.flush();
         await rememberRevision(files, revision, of);
         if (hasNoChanges) await rememberRevision(files, revision, 'changes');

@@ -5,14 +5,7 @@ import { isBlsSignature, nativeHash, verifierPrimitives } from '@concordat/crypt
 import { encodeEvidence, evidenceId, evaluateForIsolation } from '@concordat/evidence';
 import { NoteReader, NoteWriter, type ProtectionLevel, type Response, type GuardAuthority } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
-import {
-  type Committee,
-  errorMessage,
-  fromBase64Url,
-  subjectsOf,
-  toBase64Url,
-  hasOperatorThreshold,
-} from '@concordat/protocol';
+import { type Committee, errorMessage, fromBase64Url, subjectsOf, supports, toBase64Url } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceHealth, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { changeId } from '@concordat/shared-state';
 import { z } from 'zod';
@@ -185,7 +178,7 @@ export class Orchestrator {
     this.every(STATUS_EVERY_MS, () => this.publishStatus());
     this.auditSoon();
     this.every(SCAN_EVERY_MS, async () => {
-      if (hasOperatorThreshold(this.committee.table)) await this.approved.poll();
+      if (supports(this.committee.table, 'pendingChanges')) await this.approved.poll();
     });
   }
 
@@ -236,7 +229,7 @@ export class Orchestrator {
     this.options.logger.info({ epoch }, 'a new epoch has started');
     this.responder.onEpoch(table.members);
     // Operators cannot change before protocol 3.
-    if (hasOperatorThreshold(table) && epoch > this.progress.epoch) this.saveProgress({ epoch });
+    if (supports(table, 'operatorChanges') && epoch > this.progress.epoch) this.saveProgress({ epoch });
   }
 
   private saveProgress(change: Partial<Progress>): void {

@@ -17,7 +17,6 @@ from .encoding import base64url
 from .envelope import client_id_of, client_name
 from .epochs import swarm_id_of
 
-CLIENTS_PROTOCOL = 4
 PROOF_SECONDS = 300
 # A proof is replaced long before it expires, because the member's clock may be ahead.
 PROOF_RENEW_SECONDS = 60

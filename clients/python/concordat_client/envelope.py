@@ -17,8 +17,8 @@ VALUE_BYTES_MAX, METADATA_BYTES_MAX = 65536, 8192
 # Requests to the shared state have their own category, which proposals cannot use, and a higher size limit
 # (specification 14.3).
 STATE_CATEGORY, STATE_REQUEST_BYTES_MAX = 11, 192 * 1024
-# From this protocol on, a request with an application's code may be larger.
-SANDBOX_PROTOCOL, DEPLOY_REQUEST_BYTES_MAX = 5, 320 * 1024
+# With the protocol feature `large_code`, a request with an application's code may be larger.
+DEPLOY_REQUEST_BYTES_MAX = 320 * 1024
 
 
 class Request(NamedTuple):

@@ -10,8 +10,8 @@ from .answers import Json
 from .ed25519 import signed_by
 from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
 from .errors import must, well_formed
+from .protocol_version import PROTOCOL_VERSION, supports
 
-PROTOCOL = 6
 # The largest `after` of `list_epochs`. Its response contains no epoch.
 AFTER_ALL_EPOCHS = 2**53 - 1
 KINDS = {"prePrepare": 1, "prepare": 2, "commit": 3, "checkpoint": 4, "vote": 16}
@@ -80,7 +80,7 @@ class Epoch:
         unknown = (
             f"epoch {self.number} uses protocol {self.protocol}, which this verifier does not know: upgrade the client"
         )
-        must(1 <= self.protocol <= PROTOCOL, unknown)
+        must(0 < self.protocol <= PROTOCOL_VERSION, unknown)
 
     def key_of(self, name: str) -> bytes:
         must(name in self.names, f"{name} is not a member")
@@ -89,7 +89,7 @@ class Epoch:
     def is_reserved(self, public_key: bytes) -> bool:
         """Returns whether a key always has room in the client table (specification 9.5)."""
         keys = [*self.table["operators"], *(member["public_key"] for member in self.table["members"])]
-        return self.protocol >= 3 and public_key in map(unbase64, keys)
+        return supports(self.protocol, "reserved_client_keys") and public_key in map(unbase64, keys)
 
     def check_quorum(self, kind: str, view: int, sequence: int, digest: bytes, signatures: list[Json]) -> None:
         """Verifies that a quorum has signed this statement (specification 0.5)."""
@@ -107,7 +107,8 @@ class Epoch:
         Every member that is not isolated must have signed. The leader signs a PRE-PREPARE, and each other member
         signs a PREPARE.
         """
-        must(self.protocol >= 2 and self.table["certificate_form"] == "signature-list", "the epoch has no fast path")
+        has_fast_path = supports(self.protocol, "fast_path") and self.table["certificate_form"] == "signature-list"
+        must(has_fast_path, "the epoch has no fast path")
         leader = self.leader_of(view)
         self.check_signers(
             signatures,

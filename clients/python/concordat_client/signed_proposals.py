@@ -24,11 +24,10 @@ from .errors import SwarmError, VerificationError
 from .members import Members
 from .proofs import Proofs
 from .proposer import Proposer
+from .protocol_version import supports
 from .scope import no_later_than
 
 T = TypeVar("T")
-
-DELEGATION_PROTOCOL = 6
 
 
 class SignedProposals:
@@ -71,7 +70,7 @@ class SignedProposals:
             raise
 
     def _has_delegations(self, timeout: float) -> bool:
-        if self._first_protocol >= DELEGATION_PROTOCOL:
+        if supports(self._first_protocol, "delegated_proposals"):
             return True
         try:
             epochs = self._proofs.epochs
@@ -84,7 +83,7 @@ class SignedProposals:
             self._was_rejected = False
             with contextlib.suppress(SwarmError, VerificationError), no_later_than(time.monotonic() + timeout / 3):
                 epochs.learn_from(lambda after: self._members.call("list_epochs", {"after": after}))
-        return bool(epochs.known.protocol >= DELEGATION_PROTOCOL)
+        return supports(epochs.known.protocol, "delegated_proposals")
 
     def _open_session(self, shared_key: Key) -> tuple[DelegatedKey, Proposer]:
         with self._lock:

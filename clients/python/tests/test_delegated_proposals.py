@@ -7,6 +7,7 @@ from unittest import mock
 from concordat_client import Key, Swarm, SwarmError
 from concordat_client.delegation import DelegatedKey
 from concordat_client.envelope import METADATA_BYTES_MAX, client_name, create_request
+from concordat_client.protocol_version import FIRST_PROTOCOL
 
 from .fakes import EPOCH, GENESIS, Member
 
@@ -14,7 +15,7 @@ from .fakes import EPOCH, GENESIS, Member
 class DelegatedProposals(unittest.TestCase):
     def setUp(self) -> None:
         self.member, self.key = Member(self), Key()
-        patched = mock.patch("concordat_client.signed_proposals.DELEGATION_PROTOCOL", EPOCH.protocol)
+        patched = mock.patch.dict(FIRST_PROTOCOL, {"delegated_proposals": EPOCH.protocol})
         patched.start()
         self.addCleanup(patched.stop)
 

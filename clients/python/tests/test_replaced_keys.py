@@ -8,6 +8,7 @@ from unittest.mock import patch
 from concordat_client import Key, StateError, Swarm, read_key
 from concordat_client.encoding import base64url
 from concordat_client.envelope import client_name
+from concordat_client.protocol_version import FIRST_PROTOCOL
 
 from .fakes import Call
 from .party_fakes import AGENT_ID, UpgradedParties
@@ -63,7 +64,7 @@ class ReplacedKeys(UpgradedParties):
 
     def test_a_key_without_its_client_id_begins_no_action(self) -> None:
         tickets = self.with_key(None).tickets
-        with patch("concordat_client.state.key_check.REPLACEMENT_PROTOCOL", 4):
+        with patch.dict(FIRST_PROTOCOL, {"key_replacement": 4}):
             self.assertRaisesRegex(StateError, f'set "client_id": "{AGENT_ID}"', tickets.find, "pay", "invoice-1")
         self.assertIsNone(tickets.find("pay", "invoice-1"))
         self.assertEqual(self.executed, ["get_clients", "find_ticket"])

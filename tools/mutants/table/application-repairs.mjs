@@ -48,7 +48,11 @@ export const APPLICATION_REPAIRS = [
     section: '19.7',
     rule: 'Protocol 4 stores no previous code.',
     patches: [
-      patch('shared-state/applications/app-deployments', 'hasAppRepairs(this.runtime.basis().committee.table)', 'true'),
+      patch(
+        'shared-state/applications/app-deployments',
+        "supports(this.runtime.basis().committee.table, 'appRepairs')",
+        'true',
+      ),
     ],
     killers: [test('shared-state/applications/app-rollback')],
   },

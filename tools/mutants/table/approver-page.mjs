@@ -116,7 +116,7 @@ export const APPROVER_PAGE = [
     name: 'approver-page-searches-recent-tickets',
     section: '18',
     rule: "From protocol 5 on, the approvers' page has the members find equal actions.",
-    patches: [patch('dashboard/approver/feed/equal', 'session.protocol() < 5', 'true')],
+    patches: [patch('dashboard/approver/feed/equal', "!supports(session.protocol(), 'equalSearch')", 'true')],
     killers: [test('dashboard/approver/feed/review')],
   },
   {
@@ -165,7 +165,7 @@ export const APPROVER_PAGE = [
     name: 'approver-page-loses-votes',
     section: '18',
     rule: "From protocol 5 on, other tickets do not hide an approver's votes.",
-    patches: [patch('dashboard/approver/feed/inbox', 'session.protocol() < 5', 'true')],
+    patches: [patch('dashboard/approver/feed/inbox', "!supports(session.protocol(), 'voterIndex')", 'true')],
     killers: [test('dashboard/approver/feed/inbox')],
   },
   {

@@ -25,7 +25,7 @@ export const AUDIT_TICKETS = [
     name: 'access-history-before-upgrade',
     section: '12',
     rule: 'The history has audited requests only from protocol 5 on.',
-    patches: [patch('shared-state/access-history', ' || !hasAccessHistory(committee.table)', '')],
+    patches: [patch('shared-state/access-history', " || !supports(committee.table, 'accessHistory')", '')],
     killers: [test('shared-state/access-history')],
   },
   {

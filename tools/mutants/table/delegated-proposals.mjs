@@ -29,13 +29,13 @@ export const DELEGATED_PROPOSALS = [
     'for-another-proposer': [CALLERS, 'delegation.as) === delegation.proposer', 'delegation.as) !== undefined'],
   }),
   ...killedBy(LEDGER, "the record of a session key counts against its client's quota", {
-    'record-in-pool': [CALLERS, 'this.proposerOf(envelope) ?? own', 'own'],
+    'record-in-pool': [CALLERS, 'this.proposalCallerOf(envelope) ?? own', 'own'],
   }),
   ...killedBy(LEDGER, 'members verify an invalid delegation once for a whole envelope', {
     'verified-for-each-request': [CALLERS, 'this.lastProposals?.id === envelope.id', 'false'],
   }),
   ...killedBy(LEDGER, 'a delegation has no effect before protocol 6', {
-    'in-older-protocol': [CALLERS, ' || !hasDelegatedProposals(this.basis.committee.table)', ''],
+    'in-older-protocol': [CALLERS, " || !supports(this.basis.committee.table, 'delegatedProposals')", ''],
   }),
   ...killedBy(FORMAT, 'metadata is no delegation if its request names no proposer', {
     'by-foreign-metadata': [FORMAT, "proposer === '' || ", ''],

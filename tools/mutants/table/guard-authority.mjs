@@ -75,7 +75,7 @@ export const GUARD_AUTHORITY = [
     name: 'restores-in-protocol-2',
     section: '12.7',
     rule: 'An appointment covers restored logs only from protocol 3 on.',
-    patches: [patch('audit-log/head', 'basis.isProtocol3 === true && ', '')],
+    patches: [patch('audit-log/head', 'basis.hasRestoredLogs === true && ', '')],
     killers: [test('modules/log-heads/log-heads')],
   },
   {

@@ -48,7 +48,7 @@ export const KEEP_ALIVES = [
   mutant(
     'in-protocol-3',
     'Unordered leases need protocol 4.',
-    ['shared-state/read-request', 'FIRST_PROTOCOL, protocol)', 'FIRST_PROTOCOL, protocol === 3 ? 4 : protocol)'],
+    ['shared-state/read-request', 'sharedState, protocol)', 'sharedState, protocol === 3 ? 4 : protocol)'],
     [VOTER],
   ),
   mutant(

@@ -66,7 +66,7 @@ export const LASTING_ACTIONS = [
     patches: [
       patch(
         'client/actions/equal-tickets',
-        'if (!hasEqualSearch(tickets)) return equalAmong',
+        "if (!supports(tickets.loopParts.protocol(), 'equalSearch')) return equalAmong",
         'if (true) return equalAmong',
       ),
     ],
@@ -85,7 +85,7 @@ export const LASTING_ACTIONS = [
     name: 'action-misses-hidden-default-key',
     section: '15',
     rule: 'A call with a key looks up the default key if a partial ticket may have it.',
-    patches: [patch('client/actions/equal-tickets', ' && found.every((each) => each.partial === undefined)', '')],
+    patches: [patch('client/actions/equal-tickets', 'found.every((each) => each.partial === undefined)', 'true')],
     killers: [
       test('client/actions/partial-tickets', 'that is unsure blocks a call with a key, if it has the default key'),
     ],
@@ -106,7 +106,13 @@ export const LASTING_ACTIONS = [
     name: 'tool-version-gets-second-key',
     section: '15',
     rule: 'All versions of a tool share the key of a conversation.',
-    patches: [patch('client/frameworks/call-lookup', 'hasEqualSearch(this.tickets) ? prefix + ANY_TOOL : id', 'id')],
+    patches: [
+      patch(
+        'client/frameworks/call-lookup',
+        "supports(this.tickets.loopParts.protocol(), 'conversationKeys') ? prefix + ANY_TOOL : id",
+        'id',
+      ),
+    ],
     killers: [
       test(
         'client/frameworks/call-lookup',

@@ -32,7 +32,7 @@ export const QUIET = [
     name: 'quiet-interval-in-protocol-2',
     section: '10.1',
     rule: 'A member announces no quiet interval before protocol 3.',
-    patches: [patch('member/quiet-mode', 'hasQuietMode(context.committee.table) &&', '')],
+    patches: [patch('member/quiet-mode', "supports(context.committee.table, 'quietMode') &&", '')],
     killers: [test(SWARM, 'is not used in the older protocol version 2')],
   },
 ];

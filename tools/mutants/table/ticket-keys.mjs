@@ -106,8 +106,8 @@ export const TICKET_KEYS = [
       'record-in-protocol-4',
       'remembers the keys of stored tickets, also of those whose time has passed',
       'protocol/protocol-version',
-      "hasKeyRecords = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5",
-      "hasKeyRecords = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4",
+      'keyRecords: 5',
+      'keyRecords: 4',
     ],
     [
       'shrink-forgets-early',

@@ -1,4 +1,4 @@
-import { DEPLOY_REQUEST_BYTES_MAX, STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
+import { DEPLOY_REQUEST_BYTES_MAX, STATE_REQUEST_BYTES_MAX, supports } from '@concordat/protocol';
 import { APP_BOUNDS, type AppClients, defaultSandbox, type SandboxVersion } from '@concordat/shared-state';
 import { CliError, EXIT, type ExitCode, readGenesisFile, renderFields, usageError } from '@concordat/tooling';
 import { withApprover } from '../changes/approve-change';
@@ -68,7 +68,7 @@ export async function deploy(name: string, file: string, options: DeployOptions,
     return {
       before: app,
       names: await namesIn(swarm, [app, givenCallers, givenReaders], output),
-      hasVersions: swarm.tickets.loopParts.protocol() >= 5,
+      hasVersions: supports(swarm.tickets.loopParts.protocol(), 'sandboxVersions'),
     };
   });
   const sandbox = options.sandbox ?? defaultSandbox(before, hasVersions);

@@ -1,6 +1,7 @@
 import { type CallOptions, StateError } from '@concordat/client';
 import { pendingMessage, type StateClient } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
+import { supports } from '@concordat/protocol';
 import { appPrefix, planRestore, type RestorePlan } from '@concordat/shared-state';
 import { cellText, CliError, EXIT, type ExitCode, readGenesisFile } from '@concordat/tooling';
 import { endWithDraft } from '../changes/draft';
@@ -82,7 +83,7 @@ export async function restore(
     withSwarm(options, session, use, signer);
   const isApproved = await connected(async ({ apps, tickets }) => {
     const app = await apps.get(name, limits);
-    if (tickets.loopParts.protocol() < 5)
+    if (!supports(tickets.loopParts.protocol(), 'appRepairs'))
       throw new CliError(
         EXIT.no,
         'CHANGE_REFUSED',

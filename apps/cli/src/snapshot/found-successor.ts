@@ -1,5 +1,11 @@
 import { CertificateError } from '@concordat/client/verify';
-import { type Predecessor, PREDECESSOR_SNAPSHOT, PROTOCOL_VERSION, type SignatureScheme } from '@concordat/protocol';
+import {
+  type Predecessor,
+  PREDECESSOR_SNAPSHOT,
+  PROTOCOL_VERSION,
+  supports,
+  type SignatureScheme,
+} from '@concordat/protocol';
 import { checkSuccessorProtocol, predecessorOf, readSnapshot, type Snapshot } from '@concordat/recovery';
 import { commandLine, type SnapshotStart, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
@@ -30,7 +36,8 @@ export function foundSuccessor(
   { output }: Pick<Session, 'output'>,
 ): Predecessor {
   const { stoppedAt = Date.now(), protocolVersion = PROTOCOL_VERSION, scheme = 'ed25519' } = options;
-  if (protocolVersion < 3) throw usageError('--from-snapshot requires protocol 3: omit --protocol-version.');
+  if (!supports(protocolVersion, 'snapshotSuccessors'))
+    throw usageError('--from-snapshot requires protocol 3: omit --protocol-version.');
   const snapshot = onSnapshot(file, () => readSnapshot(file, { maxEpochAge: Infinity }));
   const { signatureScheme } = snapshot.genesis.table;
   if (scheme !== signatureScheme)

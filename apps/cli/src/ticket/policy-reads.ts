@@ -1,5 +1,6 @@
 import { type AdmittedClient, type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
+import { supports } from '@concordat/protocol';
 import { clientIdsIn, keyName } from '@concordat/shared-state/display-names';
 import { EXIT, type ExitCode } from '@concordat/tooling';
 import { namesIn } from '../clients/shown-names';
@@ -54,6 +55,6 @@ export async function warnOfUnmetRules(
 /** Prints a policy with the names of its clients. */
 export async function printPolicy(swarm: PolicySwarm, policy: Policy, { output }: Session): Promise<ExitCode> {
   const names = await namesIn(swarm, policy, output, keyName);
-  output.result(policy, () => policyText(policy, names, swarm.tickets.loopParts.protocol() >= 5));
+  output.result(policy, () => policyText(policy, names, supports(swarm.tickets.loopParts.protocol(), 'keyRecords')));
   return EXIT.done;
 }

@@ -1,5 +1,5 @@
 import { ApiError } from '@concordat/api';
-import { type AccessProof, decodeAccessProof, hasAdmittedClients } from '@concordat/protocol';
+import { type AccessProof, decodeAccessProof, supports } from '@concordat/protocol';
 import { type Access, bearerOf, type Caller, EVERYBODY, hasAccessChanged, type Problem } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { CatchUp } from './catch-up';
@@ -133,7 +133,7 @@ export class MemberAccess implements Access {
 
   private async afterLag(id: string): Promise<ReturnType<KnownKeys['get']>> {
     const { committee, shared } = this.member;
-    if (!hasAdmittedClients(committee.table) || this.waiting >= LAG.waitersMax) return undefined;
+    if (!supports(committee.table, 'admittedClients') || this.waiting >= LAG.waitersMax) return undefined;
     this.waiting++;
     await shared.until(() => this.reliable(id) !== undefined, LAG.waitMs).finally(() => this.waiting--);
     return this.reliable(id);
@@ -143,9 +143,9 @@ export class MemberAccess implements Access {
     const { member } = this;
     const { reachesQuorum, behind } = member.swarm();
     if (!reachesQuorum) return pending(`${member.nodeId} cannot check the key, because it reaches no quorum`);
-    if (!this.catchUp.isComplete() || (behind > 0 && hasAdmittedClients(member.committee.table)))
+    if (!this.catchUp.isComplete() || (behind > 0 && supports(member.committee.table, 'admittedClients')))
       return pending(`${member.nodeId} cannot check the key until it has caught up`);
-    const advice = hasAdmittedClients(member.committee.table)
+    const advice = supports(member.committee.table, 'admittedClients')
       ? 'see `concordat client grant`, or `concordat operator change list` if it is to replace a key'
       : 'that requires protocol 4, see `concordat member upgrade`';
     return new ApiError(401, 'UNAUTHENTICATED', `no party has admitted the key ${id}: ${advice}`);

@@ -20,14 +20,14 @@ export function appHandlers(
   state: StateApi,
 ): Handlers<'call_app' | 'query_app' | 'get_app' | 'list_apps'> {
   const supported = (): StateApi => {
-    requireProtocol(member, 4, 'applications');
+    requireProtocol(member, 'applications', 'applications');
     return state;
   };
   return {
     async call_app(request, call) {
       const key = idempotencyKeyOf(request.idempotency_key, call);
       if (key !== undefined) {
-        requireProtocol(member, 5, 'idempotency keys');
+        requireProtocol(member, 'idempotencyKeys', 'idempotency keys');
         if (member.shared.view.clients.rules.owners_by_party === true) checkNamesMember(call);
       }
       return withJsonOutput(await supported().order('call_app', { ...request, idempotency_key: key }));

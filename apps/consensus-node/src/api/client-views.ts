@@ -29,7 +29,7 @@ export class ClientViews {
   }
 
   private get view(): StateView {
-    requireProtocol(this.member, 4, 'admitted clients and quotas');
+    requireProtocol(this.member, 'admittedClients', 'admitted clients and quotas');
     return this.member.shared.view;
   }
 }

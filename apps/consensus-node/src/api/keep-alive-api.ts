@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { digest, hasKeepAlive, protocolOf } from '@concordat/protocol';
+import { digest, protocolOf, supports } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
 import { type KeepAlive, ROUND_BOUNDS, type VerifiedKeepAlive } from '@concordat/shared-state';
 import { SIGNATURES_COST } from '../load/costs';
@@ -14,7 +14,7 @@ export class KeepAliveApi {
   /** Returns a quorum's acknowledgements of a holder's keep-alive. */
   async renew(keepAlive: InputOf<'keep_alive'>): Promise<AnswerOf<'keep_alive'>> {
     const { table } = this.member.committee;
-    if (!hasKeepAlive(table))
+    if (!supports(table, 'keepAlives'))
       throw new ApiError(
         400,
         'NOT_SUPPORTED',

@@ -1,5 +1,5 @@
 import { ApiError, type InputOf } from '@concordat/api';
-import { hasAdmittedClients, invariant } from '@concordat/protocol';
+import { invariant, supports } from '@concordat/protocol';
 import { type Call, invalidFields } from '@concordat/service';
 import {
   type AtRevision,
@@ -37,7 +37,7 @@ export function checkNamedReader(
 ): void {
   if (caller !== undefined && named !== caller) throw forbidden(`must set the field reader to its own id ${caller}`);
   // Members of earlier releases would reject the field, and with it the questions of other callers in the same round.
-  if (named !== undefined && !hasAdmittedClients(committee.table))
+  if (named !== undefined && !supports(committee.table, 'readPermissions'))
     throw invalidFields([{ field: 'reader', message: 'requires protocol 4' }]);
 }
 

@@ -1,7 +1,7 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { keyProof } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import { hasLockRequest, invariant } from '@concordat/protocol';
+import { invariant, supports } from '@concordat/protocol';
 import { type Call, invalidFields } from '@concordat/service';
 import {
   type AtRevision,
@@ -119,7 +119,7 @@ export class StateApi {
     if (lease !== undefined)
       throw invalidFields([{ field: 'lease', message: 'cannot be combined with call_id or ttl_ms' }]);
     checkProtocol(this.member);
-    if (hasLockRequest(this.member.committee.table)) return true;
+    if (supports(this.member.committee.table, 'lockRequest')) return true;
     throw new ApiError(
       400,
       'NOT_SUPPORTED',

@@ -1,5 +1,5 @@
 import { ApiError } from '@concordat/api';
-import { hasSharedState, protocolOf } from '@concordat/protocol';
+import { FIRST_PROTOCOL, protocolOf, supports, type ProtocolFeature } from '@concordat/protocol';
 import {
   type AtRevision,
   type Failure,
@@ -13,7 +13,7 @@ import { type MemberPort } from '../member/member-port';
 
 /** Throws an ApiError if the swarm's protocol has no shared state. */
 export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): void {
-  if (hasSharedState(committee.table)) return;
+  if (supports(committee.table, 'sharedState')) return;
   throw new ApiError(
     400,
     'NOT_SUPPORTED',
@@ -21,14 +21,18 @@ export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): voi
   );
 }
 
-/** Throws an ApiError if the swarm's protocol is older than `needed`. `features` names what requires it, in the plural. */
-export function requireProtocol({ committee }: Pick<MemberPort, 'committee'>, needed: number, features: string): void {
+/** Throws an ApiError if the swarm's protocol lacks a feature. `subject` names it for the caller, in the plural. */
+export function requireProtocol(
+  { committee }: Pick<MemberPort, 'committee'>,
+  feature: ProtocolFeature,
+  subject: string,
+): void {
   const protocol = protocolOf(committee.table);
-  if (protocol >= needed) return;
+  if (supports(protocol, feature)) return;
   throw new ApiError(
     400,
     'NOT_SUPPORTED',
-    `${features} require protocol ${needed}, but this swarm uses protocol ${protocol}: see \`concordat member upgrade\``,
+    `${subject} require protocol ${FIRST_PROTOCOL[feature]}, but this swarm uses protocol ${protocol}: see \`concordat member upgrade\``,
   );
 }
 

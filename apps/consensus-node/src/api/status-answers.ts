@@ -3,9 +3,9 @@ import { type ReplicaState } from '@concordat/consensus';
 import {
   type Committee,
   encodeEpochTable,
+  supports,
   type Member,
   type MemberIndex,
-  hasOperatorThreshold,
   operatorThresholdOf,
   PROTOCOL_VERSION,
   REPUTATION_ONE,
@@ -122,7 +122,7 @@ export function clusterStatusAnswer(member: MemberPort, reader: ReaderId): Clust
     epoch: state.epoch,
     epoch_ends_at: state.boundary === 0 ? null : state.boundary,
     next_epoch: nextEpoch(state),
-    ...(hasOperatorThreshold(committee.table) && {
+    ...(supports(committee.table, 'operatorThreshold') && {
       operator_threshold: operatorThresholdOf(state.next ?? committee.table),
     }),
     executed_sequence: state.executed,

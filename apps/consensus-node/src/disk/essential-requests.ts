@@ -23,7 +23,7 @@ function isEssentialOperation(request: StateRequest): boolean {
 export function isEssential(
   { category, value }: Pick<Request, 'category' | 'value'>,
   envelope: Envelope | undefined,
-  callers: Pick<Callers, 'of' | 'proposerOf' | 'signers'>,
+  callers: Pick<Callers, 'of' | 'proposalCallerOf' | 'signers'>,
 ): boolean {
   const isOfOperator = (as?: StateRequest['as']): boolean => {
     const caller = envelope && callers.of(envelope, as);
@@ -34,7 +34,7 @@ export function isEssential(
     const request = readStateRequest(value);
     return !isFailure(request) && (isEssentialOperation(request) || isOfOperator(request.as));
   }
-  if (envelope?.signer.kind === 'client' && callers.signers.operatorIds.has(callers.proposerOf(envelope) ?? ''))
+  if (envelope?.signer.kind === 'client' && callers.signers.operatorIds.has(callers.proposalCallerOf(envelope) ?? ''))
     return true;
   if (category === 'ballot') {
     const request = parseBallotRequest(value);

@@ -1,5 +1,5 @@
 import { ClientSweeper, type SweeperPorts } from '@concordat/gateway';
-import { asciiBytes, hasSharedState } from '@concordat/protocol';
+import { asciiBytes, supports } from '@concordat/protocol';
 import { encodeStateRequest } from '@concordat/shared-state';
 import { type OrderRequest } from '../requests/order-request';
 import { type MemberPort } from './member-port';
@@ -36,7 +36,7 @@ export function buildSweeper(
     now: () => member.now(),
     monotonicMs: () => member.monotonicMs(),
     orderTick(done) {
-      const hasState = hasSharedState(member.committee.table);
+      const hasState = supports(member.committee.table, 'sharedState');
       void (hasState ? order('state', STATE_TICK) : order('general', GENERAL_TICK)).then(done);
     },
   });

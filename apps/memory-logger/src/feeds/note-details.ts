@@ -2,14 +2,7 @@ import { type TicketNote } from '@concordat/audit-log';
 import { StateError, type SwarmClient } from '@concordat/client';
 import { type EpochFollower, ticketReceipt } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import {
-  clientId,
-  type Digest,
-  errorMessage,
-  fromBase64Url,
-  hasAdmittedClients,
-  namedOperators,
-} from '@concordat/protocol';
+import { clientId, supports, type Digest, errorMessage, fromBase64Url, namedOperators } from '@concordat/protocol';
 import { type ServiceLogger } from '@concordat/service';
 import { type Change, fullName, isFinal, type Ticket } from '@concordat/shared-state';
 import { clientIdsIn } from '@concordat/shared-state/display-names';
@@ -108,7 +101,9 @@ export class NoteDetails {
     const persons = new Map<string, string>();
     if (ids.length === 0) return { names, persons };
     for (const [id, name] of this.operatorNames()) names.set(id, name);
-    const clients = hasAdmittedClients(table) ? await this.optional('names', client.clients.getMany(ids, CALL)) : [];
+    const clients = supports(table, 'admittedClients')
+      ? await this.optional('names', client.clients.getMany(ids, CALL))
+      : [];
     for (const [at, each] of (clients ?? []).entries()) {
       if (each === null) continue;
       const { party, name, person = name } = each;

@@ -1,6 +1,6 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { AttestedPages, type AttestedPagesOptions } from '@concordat/client/internal';
-import { errorMessage, hasAccessHistory, hasSharedState, hasOperatorThreshold } from '@concordat/protocol';
+import { errorMessage, supports } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { changeNoteOf } from './change-note';
 import { type NoteDetails } from './note-details';
@@ -22,8 +22,8 @@ export interface TicketFeedOptions extends AttestedPagesOptions {
 }
 
 const SOURCES = {
-  tickets: { exists: hasSharedState, noteOf: ticketNoteOf, gap: 'gap' },
-  changes: { exists: hasOperatorThreshold, noteOf: changeNoteOf, gap: 'change-gap' },
+  tickets: { feature: 'sharedState', noteOf: ticketNoteOf, gap: 'gap' },
+  changes: { feature: 'pendingChanges', noteOf: changeNoteOf, gap: 'change-gap' },
 } as const;
 /** A member may have cut a page whose changes have this size as JSON. */
 const FULL_PAGE_BYTES = BOUNDS.answerBytes / 2;
@@ -48,7 +48,7 @@ export class TicketFeed {
   /** True if the feed has a backlog, or cannot fetch or log changes. */
   get isBehind(): boolean {
     const { of, follower, mayRecord } = this.options;
-    return SOURCES[of].exists(follower.epochs.newest.table) && !(this.hasCaughtUp && mayRecord());
+    return supports(follower.epochs.newest.table, SOURCES[of].feature) && !(this.hasCaughtUp && mayRecord());
   }
 
   /**
@@ -58,7 +58,7 @@ export class TicketFeed {
   async pull(): Promise<boolean> {
     const { follower, findPlace, mayRecord, record, settle, onFailed } = this.options;
     const source = SOURCES[this.options.of];
-    if (!source.exists(follower.epochs.newest.table) || !mayRecord()) return false;
+    if (!supports(follower.epochs.newest.table, source.feature) || !mayRecord()) return false;
     const after = (this.after ??= await findPlace());
     const page = await this.fetchNotes(after).catch((error: unknown) => {
       this.hasCaughtUp = false;
@@ -75,7 +75,7 @@ export class TicketFeed {
   }
 
   private get currentPages(): AttestedPages {
-    return hasAccessHistory(this.options.follower.epochs.newest.table) ? this.auditedPages : this.pages;
+    return supports(this.options.follower.epochs.newest.table, 'accessHistory') ? this.auditedPages : this.pages;
   }
 
   private async fetchNotes(after: number): Promise<{ after: number; revision: number; notes: TicketNote[] }> {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type LogHead, logName, parseLogName, restoreEvent, restoreGapIn, RESTORES_MAX } from '@concordat/audit-log';
 import { fileJson, verifierPrimitives } from '@concordat/crypto';
 import { signedAppointment, type SignedAppointment, validateAppointment } from '@concordat/guards';
-import { type EpochTable, hasOperatorThreshold, isId, toBase64Url } from '@concordat/protocol';
+import { type EpochTable, isId, supports, toBase64Url } from '@concordat/protocol';
 import { type GuardIdentity } from '@concordat/service';
 import { type AuditLogFiles, endImport, isImported } from '@concordat/storage';
 import { newestFinding } from './newest-finding';
@@ -45,7 +45,7 @@ export class Restores {
   /** The appointment to submit with a head. */
   get appointment(): SignedAppointment | undefined {
     const { identity, table } = this.options;
-    if (this.restores === 0 || hasOperatorThreshold(table())) return identity.appointment;
+    if (this.restores === 0 || supports(table(), 'restoredLogs')) return identity.appointment;
     return this.appointmentFor(this.logName) ?? identity.appointment;
   }
 
@@ -65,7 +65,7 @@ export class Restores {
     const name = logName({ logger: identity.nodeId, restores });
     if (restores > RESTORES_MAX || !isId(name))
       return `the imported log cannot continue as ${name}: the limits are ${RESTORES_MAX} restores and 63 characters. Appoint a logger with another name`;
-    if (!hasOperatorThreshold(table()) && this.appointmentFor(name) === undefined)
+    if (!supports(table(), 'restoredLogs') && this.appointmentFor(name) === undefined)
       return `the imported log lacks witnessed entries. To continue it with a gap, run: concordat guard appoint --role memory-logger --node-id ${name} --public-key=${toBase64Url(identity.signer.publicKey)} --until DATE --out ${join(folder, APPOINTMENT)}`;
     for (const head of lost) files.append(restoreEvent(head), now(), true);
     await files.flush();

@@ -6,10 +6,11 @@ import json
 import math
 from collections.abc import Iterator
 
+from ..protocol_version import supports
 from ..state.errors import StateError
 from ..tickets.answers import Ticket, TicketState
 from ..tickets.arguments import arguments_text
-from ..tickets.client import KEY_RECORDS_PROTOCOL, Tickets
+from ..tickets.client import Tickets
 from ..tickets.ticket_states import is_rejected, is_unfinished, is_unused
 from .action_call import ActionCall
 from .tolerance import accepted_pointers
@@ -43,7 +44,7 @@ def parsed_arguments(tickets: Tickets, ticket: Ticket, timeout: float) -> object
 
 
 def _has_search(tickets: Tickets) -> bool:
-    return (tickets._session().protocol or 0) >= KEY_RECORDS_PROTOCOL
+    return supports(tickets._session().protocol, "equal_search")
 
 
 def _listed(tickets: Tickets, call: ActionCall, timeout: float) -> Iterator[Ticket]:

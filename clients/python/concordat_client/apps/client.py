@@ -6,13 +6,11 @@ import builtins
 from collections.abc import Callable, Sequence
 from typing import Literal, cast
 
-from ..envelope import SANDBOX_PROTOCOL
+from ..protocol_version import ProtocolFeature
 from ..state.requests import TIMEOUT_SECONDS
 from ..state.session import Session
 from .answers import AppDetails, AppSummary
 from .requests import checked_name, run
-
-REPAIRS_PROTOCOL = 5
 
 SANDBOX_1_CODE_BYTES = 128 * 1024
 
@@ -46,7 +44,8 @@ class Apps:
         `lone_pause` lets one operator pause the application alone, and needs protocol 5.
         """
         if sandbox is not None or len(str(code).encode(errors="replace")) > SANDBOX_1_CODE_BYTES:
-            self._session().require_protocol(SANDBOX_PROTOCOL, "`sandbox` and more than 128 KiB of code", timeout)
+            feature: ProtocolFeature = "large_code" if sandbox is None else "sandbox_versions"
+            self._session().require_protocol(feature, "`sandbox` and more than 128 KiB of code", timeout)
         terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes, "sandbox": sandbox}
         if lone_pause is not False:
             return self._repair("deploy_app", name, timeout, code=code, lone_pause=lone_pause, **terms)
@@ -90,5 +89,5 @@ class Apps:
 
     def _repair(self, op: str, name: str, timeout: float, /, **fields: object) -> AppSummary:
         app = checked_name("app", name)
-        self._session().require_protocol(REPAIRS_PROTOCOL, "rollbacks and pauses of applications", timeout)
+        self._session().require_protocol("app_repairs", "rollbacks and pauses of applications", timeout)
         return cast(AppSummary, run(self._session(), op, timeout, app=app, **fields)["app"])

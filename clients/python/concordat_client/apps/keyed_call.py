@@ -14,7 +14,6 @@ from ..state.errors import StateError
 from ..state.requests import check_seconds
 from ..state.session import Session
 
-IDEMPOTENCY_PROTOCOL = 5
 ATTEMPT_SECONDS_MIN = 1.0
 PAUSE_SECONDS_FIRST, PAUSE_SECONDS_MAX = 0.05, 1.0
 _warned: weakref.WeakSet[Session] = weakref.WeakSet()
@@ -23,7 +22,7 @@ _warned: weakref.WeakSet[Session] = weakref.WeakSet()
 def call_with_key(session: Session, request: Json, timeout: float) -> Any:
     """Executes a call, and repeats it until its outcome is known or its timeout ends."""
     check_seconds("timeout", timeout)
-    session.require_protocol(IDEMPOTENCY_PROTOCOL, "idempotency keys", timeout)
+    session.require_protocol("idempotency_keys", "idempotency keys", timeout)
     _warn_of_temporary_key(session)
     deadline = time.monotonic() + timeout
     closings = session.closings

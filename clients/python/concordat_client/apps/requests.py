@@ -14,7 +14,6 @@ from ..state.session import Session
 from ..values import JsonText, written
 from .numbers import reject_rounded
 
-APPS_PROTOCOL = 4
 INPUT_BYTES_MAX = 64 * 1024
 INPUT_DEPTH_MAX = 64
 _NAMES = {"app": "[a-z][a-z0-9_-]{0,63}", "function": "[A-Za-z_][A-Za-z0-9_]{0,63}"}
@@ -46,7 +45,7 @@ def input_text(value: object) -> str:
 
 
 def require_apps(session: Session, timeout: float) -> None:
-    session.require_protocol(APPS_PROTOCOL, "applications", timeout)
+    session.require_protocol("applications", "applications", timeout)
 
 
 def run(session: Session, op: str, timeout: float, /, **fields: object) -> Any:

@@ -16,7 +16,6 @@ from ..state.signed import SMALLEST_READ
 from .answers import AppliedOutcome, ChangeApproval, ChangeDraft, ChangeList, FoundChange, PendingOutcome, WatchedChange
 from .approvals import LIFE_SECONDS, LIFE_SECONDS_MAX, checked_outcome, draft_of, sign_approval, sign_withdrawal
 
-CHANGES_PROTOCOL = 3
 # An id that no change has. Reading it returns only the current revision.
 NO_CHANGE = "0" * 64
 
@@ -110,4 +109,4 @@ class Changes:
         return self._session().run(request_of(op, **fields), timeout)
 
     def _check_protocol(self, timeout: float) -> None:
-        self._session().require_protocol(CHANGES_PROTOCOL, "changes by several operators", timeout)
+        self._session().require_protocol("pending_changes", "changes by several operators", timeout)

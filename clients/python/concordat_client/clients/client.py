@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ..access import CLIENTS_PROTOCOL, ID_PATTERN
+from ..access import ID_PATTERN
 from ..state.errors import refusal
 from ..state.requests import TIMEOUT_SECONDS, request_of
 from ..state.session import Session
@@ -62,5 +62,5 @@ class Clients:
 
     def _run(self, op: str, timeout: float, /, **fields: object) -> Any:
         session = self._session()
-        session.require_protocol(CLIENTS_PROTOCOL, "admitted clients and quotas", timeout)
+        session.require_protocol("admitted_clients", "admitted clients and quotas", timeout)
         return session.run(request_of(op, **fields), timeout)

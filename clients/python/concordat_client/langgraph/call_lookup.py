@@ -12,6 +12,7 @@ from ..actions.equal_tickets import LATEST_MAX, is_same_json, parsed_arguments
 from ..actions.ticket_choice import find_ticket
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..encoding import sha256
+from ..protocol_version import supports
 from ..tickets.arguments import action_digest
 from ..tickets.ticket_states import has_run, is_unfinished, is_unused
 from .conversation import is_random_id
@@ -21,8 +22,6 @@ from .pauses import WaitingCall
 from .tool_input import ToolInput
 
 DIGEST_ROUNDS = 50_000
-# The first protocol that a client of version 0.3.0 cannot use.
-AFTER_0_3_0 = 4
 
 
 class ToolCall(NamedTuple):
@@ -94,7 +93,7 @@ class CallLookup:
         return (self._search_released(action.kind) if self._defaults and self._owns_unmarked else None) or key
 
     def _search_released(self, kind: str) -> str | None:
-        if self._tickets._session().first_protocol >= AFTER_0_3_0:
+        if supports(self._tickets._session().first_protocol, "stable_tool_keys"):
             return None
         own = without(self._input.released, self._defaults)
         same = [

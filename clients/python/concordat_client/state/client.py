@@ -7,7 +7,6 @@ import threading
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal, cast
 
-from ..access import CLIENTS_PROTOCOL
 from ..answers import Json
 from ..steps import run_blocking
 from .answers import Change, Deleted, Found, Listed, LockState, Transacted
@@ -296,7 +295,7 @@ class State:
         lists them; `readers=None` keeps the current readers. Requires an operator key.
         """
         if readers is not None:
-            self._session().require_protocol(CLIENTS_PROTOCOL, "the readers of a namespace", timeout)
+            self._session().require_protocol("read_permissions", "the readers of a namespace", timeout)
         request = {"writers": None, **request_of("set_namespace", prefix=prefix, writers=writers, readers=readers)}
         return cast(int, self._session().run(request, timeout)["revision"])
 

@@ -19,7 +19,6 @@ from .epoch_confirmer import EpochConfirmer
 from .hedged import Attempts
 from .turns import Turns
 
-KEEP_ALIVE_PROTOCOL = 4
 # How long members accept a keep-alive. It allows for a local clock that is behind.
 KEEP_ALIVE_SECONDS = 10.0
 # The share of a renewal's timeout after which a second member is asked. After twice that time, the renewal is ordered.

@@ -10,11 +10,11 @@ from ..answers import Json
 from ..ed25519 import Key
 from ..envelope import client_id_of, client_name
 from ..proofs import Proofs
+from ..protocol_version import supports
 from .epoch_confirmer import EpochConfirmer
 from .errors import refusal
 from .turns import MEMBER_TIMEOUT_SECONDS
 
-REPLACEMENT_PROTOCOL = 5
 # The operations with which an action begins. A client with a wrong id would take its own tickets for another's.
 ACTION_STEPS = frozenset(("find_ticket", "ask", "start"))
 
@@ -38,7 +38,7 @@ class KeyCheck:
         deadline = time.monotonic() + timeout
         # A new client learns of a protocol upgrade only in `prepare`.
         self._confirmer.prepare(timeout)
-        if self._id != self._key_id or self._proofs.epochs.known.protocol >= REPLACEMENT_PROTOCOL:
+        if self._id != self._key_id or supports(self._proofs.epochs.known.protocol, "key_replacement"):
             self._look_up(deadline - time.monotonic(), member_timeout)
         return self._run(request, deadline - time.monotonic(), member_timeout)
 

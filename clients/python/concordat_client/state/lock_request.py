@@ -13,7 +13,6 @@ from ..errors import SwarmError, VerificationError
 from .leases import Lease
 from .session import Session
 
-LOCK_PROTOCOL = 3
 CALL_ID_BYTES = 16
 # The codes with which members reject the request in protocol 2. Version 0.2.0 reports the new fields as invalid.
 UNSUPPORTED = ("NOT_SUPPORTED", "INVALID_FIELD")
@@ -42,7 +41,7 @@ class LockRequest:
         """Returns the lease, if one was created, and the result. The result is None if the request is unsupported."""
         session = self._session
         leases = session.leases
-        if (session.protocol or LOCK_PROTOCOL) < LOCK_PROTOCOL or time.monotonic() < session.lock_unsupported_until:
+        if session.lacks("lock_request") or time.monotonic() < session.lock_unsupported_until:
             return None, None
         try:
             result, lost = leases.request({**self._acquire, "op": "lock", "call_id": self._call_id}, ttl, timeout)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from ..access import CLIENTS_PROTOCOL, Access
+from ..access import Access
 from ..proofs import Proofs
+from ..protocol_version import supports
 from .epoch_confirmer import EpochConfirmer
 
 
@@ -14,7 +15,7 @@ def reader_field(
     reader = access.proven_id(server)
     if reader is None:
         return {}
-    if proofs.epochs.known.protocol < CLIENTS_PROTOCOL and not access.is_optional(server):
+    if not supports(proofs.epochs.known.protocol, "read_permissions") and not access.is_optional(server):
         # The swarm may have been upgraded since its genesis.
         confirmer.survey(timeout)
-    return {"reader": reader} if proofs.epochs.known.protocol >= CLIENTS_PROTOCOL else {}
+    return {"reader": reader} if supports(proofs.epochs.known.protocol, "read_permissions") else {}

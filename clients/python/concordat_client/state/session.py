@@ -15,6 +15,7 @@ from ..errors import FalseProof, SwarmError, VerificationError, must
 from ..members import Members
 from ..pools import Pools
 from ..proofs import Proofs
+from ..protocol_version import FIRST_PROTOCOL, ProtocolFeature, supports
 from ..races import Rule
 from ..scope import until_closed
 from ..tickets.answers import TicketReceipt
@@ -143,14 +144,19 @@ class Session:
         """Returns the time from which the life of an approval counts, in seconds since 1970."""
         return self._requests.swarm_time() if isinstance(self._requests, SignedRequests) else time.time()
 
-    def require_protocol(self, needed: int, feature: str, timeout: float) -> None:
-        """Raises CHANGE_REFUSED if the swarm's protocol is older. Without a genesis, members check that."""
-        if self.protocol is None or self.protocol >= needed:
+    def lacks(self, feature: ProtocolFeature) -> bool:
+        """Returns whether the latest verified epoch lacks a feature. Without a genesis, it returns False."""
+        return self.protocol is not None and not supports(self.protocol, feature)
+
+    def require_protocol(self, feature: ProtocolFeature, subject: str, timeout: float) -> None:
+        """Raises CHANGE_REFUSED if the swarm's protocol lacks a feature. Without a genesis, members check that."""
+        if not self.lacks(feature):
             return
         # The swarm may have been upgraded. The response to a read names the current epoch.
         self.run(SMALLEST_READ, timeout)
-        if self.protocol < needed:
-            message = f"{feature} require protocol {needed}, but this swarm uses protocol {self.protocol}"
+        if self.lacks(feature):
+            needed = FIRST_PROTOCOL[feature]
+            message = f"{subject} require protocol {needed}, but this swarm uses protocol {self.protocol}"
             raise refusal("CHANGE_REFUSED", f"{message}: see `concordat member upgrade`")
 
     def read_any(self, name: str, fields: Json, at_least: int, timeout: float) -> Any:

@@ -17,7 +17,6 @@ from ..ed25519 import Key
 from ..encoding import H, base64url
 from ..envelope import (
     DEPLOY_REQUEST_BYTES_MAX,
-    SANDBOX_PROTOCOL,
     STATE_REQUEST_BYTES_MAX,
     client_id_of,
     client_name,
@@ -29,13 +28,14 @@ from ..errors import NotSent, SwarmError, VerificationError
 from ..members import Members
 from ..moment import now
 from ..proofs import Proofs
+from ..protocol_version import supports
 from ..races import Rule
 from .attestation import check_attested
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer, OwnEnvelope
 from .errors import StateError, unknown_outcome
 from .failures import state_error_of, without_unsigned_message
-from .keep_alives import KEEP_ALIVE_PROTOCOL, KEEP_ALIVE_SECONDS, KeepAlives
+from .keep_alives import KEEP_ALIVE_SECONDS, KeepAlives
 from .operations import READS, RESERVED, UNORDERED_READS
 from .quorum_reads import QuorumReads
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
@@ -52,7 +52,6 @@ WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
 # A minimal read whose value is ignored. The client sends it to get a certificate, or to test whether members support
 # the shared state. It is always ordered.
 SMALLEST_READ = {"op": "get", "key": "~epoch"}
-SHARED_STATE_PROTOCOL = 2
 
 
 class _Call:
@@ -138,14 +137,14 @@ class SignedRequests:
         deadline = time.monotonic() + timeout
         self._confirmer.prepare(timeout)
         # A new client learns of a protocol upgrade only in `prepare`, so callers set `unordered` in every protocol.
-        if "unordered" in request and self._proofs.epochs.known.protocol < KEEP_ALIVE_PROTOCOL:
+        if "unordered" in request and not supports(self._proofs.epochs.known.protocol, "keep_alives"):
             request = {name: value for name, value in request.items() if name != "unordered"}
             data = self._encoded(request)
         if request["op"] in UNORDERED_READS and request is not SMALLEST_READ:
             result = self._quorum_reads.read(request, deadline - time.monotonic(), min(member_timeout, timeout / 2))
             if result is not None:
                 return result
-        if request["op"] not in READS and self._proofs.epochs.known.protocol < SHARED_STATE_PROTOCOL:
+        if request["op"] not in READS and not supports(self._proofs.epochs.known.protocol, "shared_state"):
             # The swarm's protocol may be too old for the shared state. Test this with a read first, because the client
             # cannot verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
             self.run(SMALLEST_READ, deadline - time.monotonic(), member_timeout)
@@ -170,7 +169,7 @@ class SignedRequests:
     def _encoded(self, request: Json) -> bytes:
         data = canonical({**request, **self._as})
         is_deployment = request.get("change", {}).get("request", request)["op"] == "deploy_app"
-        is_large = is_deployment and self._proofs.epochs.known.protocol >= SANDBOX_PROTOCOL
+        is_large = is_deployment and supports(self._proofs.epochs.known.protocol, "large_code")
         request_max = DEPLOY_REQUEST_BYTES_MAX if is_large else STATE_REQUEST_BYTES_MAX
         limit = min(request_max, self._genesis["batch_bytes_max"] - OVERHEAD_BYTES - REQUEST_HEAD_BYTES)
         if len(data) > limit:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from typing import NamedTuple
 
-from ..access import CLIENTS_PROTOCOL
 from ..clients.answers import AdmittedClient
 from ..clients.client import Clients
 from ..errors import SwarmError, VerificationError
@@ -38,7 +37,7 @@ def _look_up(session: Session, keys: tuple[str, ...], timeout: float) -> Approve
 
 
 def keys_of(session: Session, policy: Policy, timeout: float) -> ApproverKeys:
-    if (session.protocol or CLIENTS_PROTOCOL) < CLIENTS_PROTOCOL:
+    if session.lacks("admitted_clients"):
         return ApproverKeys()
     keys = tuple(key for each in policy["approvers"] for key in each.get("keys", [each["id"]]))
     return _look_up(session, keys, timeout)

@@ -9,8 +9,8 @@ import threading
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, cast
 
-from ..access import CLIENTS_PROTOCOL
 from ..answers import Json
+from ..protocol_version import ProtocolFeature
 from ..state.errors import refusal
 from ..state.requests import TIMEOUT_SECONDS, check_choice, check_integer, check_name, check_seconds, request_of
 from ..state.session import Session
@@ -49,20 +49,17 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 LISTED_MAX = 200
-# The first protocol with `restart_budget` and `early`.
-WRONG_DATE_PROTOCOL = 5
-# The first protocol that remembers ticket keys, and finds equal actions.
-KEY_RECORDS_PROTOCOL = 5
 
 
-def _feature_of_protocol_4(terms: Mapping[str, Any]) -> str | None:
-    """Names a feature of a policy's terms that older protocols lack. The terms are not validated yet."""
+def _features_of(terms: Mapping[str, Any]) -> Iterator[tuple[ProtocolFeature, str]]:
+    """Yields the protocol features that a policy's terms use, and their subjects. The terms are not validated yet."""
     if any(terms.get(field) is not None for field in ("cost_from", "tiers", "unit")):
-        return "policies with cost_from, tiers or a unit"
+        yield "derived_costs", "policies with cost_from, tiers or a unit"
     approvers = terms.get("approvers")
     if isinstance(approvers, (list, tuple)) and any(isinstance(each, Mapping) and "keys" in each for each in approvers):
-        return "approvers with other keys"
-    return None if terms.get("if_version") is None else "policy changes with if_version"
+        yield "approver_keys", "approvers with other keys"
+    if terms.get("if_version") is not None:
+        yield "conditional_policies", "policy changes with if_version"
 
 
 def _action_fields(kind: str, action: TicketAction) -> dict[str, object]:
@@ -217,7 +214,7 @@ class Tickets:
         if isinstance(ignore, str):
             raise refusal("INVALID_FIELD", "ignore: must be a list of JSON pointers, not one string")
         question = {**_equal_question(subject), "ignore": [*ignore] if ignore else None, "by_position": by_position}
-        self._session().require_protocol(KEY_RECORDS_PROTOCOL, "searches for equal actions", timeout)
+        self._session().require_protocol("equal_search", "searches for equal actions", timeout)
         # A ticket that ends between two pages can be on both.
         by_id: dict[int, Ticket] = {}
         before = None
@@ -390,7 +387,7 @@ class Tickets:
         sure that no resource accepts the receipt. The ticket key stays used until `use_by`. Requires protocol 5.
         """
         if early:
-            self._session().require_protocol(WRONG_DATE_PROTOCOL, "early settlements", timeout)
+            self._session().require_protocol("early_settlement", "early settlements", timeout)
         check_cents("cost", cost)
         end = {"outcome": outcome, "cost": cost, "result": None if result is None else result_digest(result)}
         return self._ticket("finish", timeout, ticket=id_of(ticket), reason=reason, early=early or None, **end)
@@ -424,9 +421,9 @@ class Tickets:
         if not isinstance(terms, Mapping) or "op" in terms or not all(isinstance(name, str) for name in terms):
             raise refusal("INVALID_FIELD", "terms: must be a dictionary with the fields of a policy")
         if any(terms.get(field) is not None for field in ("remember_ms", "shrink_early")):
-            self._session().require_protocol(KEY_RECORDS_PROTOCOL, "policies with remember_ms or shrink_early", timeout)
-        if feature := _feature_of_protocol_4(terms):
-            self._session().require_protocol(CLIENTS_PROTOCOL, feature, timeout)
+            self._session().require_protocol("key_records", "policies with remember_ms or shrink_early", timeout)
+        for feature, subject in _features_of(terms):
+            self._session().require_protocol(feature, subject, timeout)
         return cast(Policy, self._run("set_policy", timeout, **{**terms, "version": None})["policy"])
 
     def set_budget(
@@ -445,7 +442,7 @@ class Tickets:
 
         Use it when a wrong date keeps the window from ending. Requires an operator key and protocol 5.
         """
-        self._session().require_protocol(WRONG_DATE_PROTOCOL, "restarts of budgets", timeout)
+        self._session().require_protocol("budget_restarts", "restarts of budgets", timeout)
         return cast(Budget, self._run("restart_budget", timeout, name=name)["budget"])
 
     def halt(

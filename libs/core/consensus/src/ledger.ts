@@ -4,7 +4,6 @@ import {
   digestBytes,
   digestOfBytes,
   epochTableHash,
-  hasSignatureLimits,
   invariant,
   isRefusal,
   LayoutError,
@@ -17,6 +16,7 @@ import {
   Reader,
   reservedClientKeys,
   signerKey as signerKeyOf,
+  supports,
   Writer,
   ZERO_DIGEST,
   type Batch,
@@ -422,7 +422,8 @@ export class Ledger {
     // members, and members would then count different numbers of signatures.
     const isExempt = category === 'system' || this.modules.claimantOf(category)?.machine === this.modules.accessControl;
     if (!isExempt && !this.permits(envelope)) return OUTCOMES.invalid;
-    if (category === 'state' || !hasSignatureLimits(this.table)) return this.apply(request, envelope, index, gathered);
+    if (category === 'state' || !supports(this.table, 'signatureLimits'))
+      return this.apply(request, envelope, index, gathered);
     const isAccepted = (): boolean => this.apply(request, envelope, index, gathered) === OUTCOMES.decided;
     const verdict = this.verifier.run(envelope, category, isAccepted);
     if (verdict === 'limit-reached' && category === 'system')

@@ -111,24 +111,12 @@ export {
   type OperatorFields,
 } from './epochs/operators';
 export {
-  hasAdmittedClients,
-  hasDelegatedProposals,
-  hasFailureReasons,
-  hasKeepAlive,
-  hasKeyRecords,
-  hasSandboxVersions,
-  hasAppRepairs,
-  hasEarlyRefusals,
-  hasKeyReplacement,
-  hasAccessHistory,
-  hasLockRequest,
-  hasOperatorThreshold,
-  hasQuietMode,
-  hasSharedState,
-  hasSignatureLimits,
+  FIRST_PROTOCOL,
   PROTOCOL_VERSION,
   protocolOf,
+  supports,
   unknownRules,
+  type ProtocolFeature,
 } from './protocol-version';
 export { decodeEpochTable, encodeEpochTable, epochTableHash } from './epochs/epoch-table-codec';
 export { epochTableFromJson, epochTableToJson } from './epochs/epoch-table-json';

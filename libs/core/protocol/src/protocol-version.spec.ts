@@ -1,6 +1,6 @@
 import { createEpochTable } from './epochs/genesis';
 import { epoch } from './ids';
-import { PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
+import { FIRST_PROTOCOL, PROTOCOL_VERSION, protocolOf, supports, unknownRules } from './protocol-version';
 import { createSwarm } from './testing/swarm';
 
 const [first, ...others] = createSwarm({ n: 4 }).genesis.table.members;
@@ -16,6 +16,76 @@ it('a new swarm (cluster) uses the latest protocol version', () => {
 
 it('an epoch uses the highest protocol version that all its members support', () => {
   expect(protocolOf(known(4, 2, 3, 9))).toBe(2);
+});
+
+/** Only add features to the unreleased protocol. Any other change would make members of two releases disagree. */
+const FEATURES_BY_PROTOCOL = {
+  2: ['fastPath', 'leaderFirstRelay', 'sharedState', 'votesAsHeartbeats'],
+  3: [
+    'largeArguments',
+    'lockRequest',
+    'operatorChanges',
+    'operatorNames',
+    'operatorThreshold',
+    'pendingChanges',
+    'quietMode',
+    'reservedClientKeys',
+    'restoredLogs',
+    'snapshotSuccessors',
+    'tableGuards',
+  ],
+  4: [
+    'admittedClients',
+    'applications',
+    'approverKeys',
+    'arrayCallChecks',
+    'conditionalPolicies',
+    'derivedCosts',
+    'expiryBeforeWrites',
+    'failureReasons',
+    'keepAlives',
+    'passkeys',
+    'readPermissions',
+    'stableToolKeys',
+  ],
+  5: [
+    'accessHistory',
+    'appRepairs',
+    'budgetRestarts',
+    'callerlessKeys',
+    'conversationKeys',
+    'earlyRefusals',
+    'earlySettlement',
+    'equalSearch',
+    'idempotencyKeys',
+    'keyRecords',
+    'keyReplacement',
+    'largeCode',
+    'largeQuotas',
+    'largeStateLimit',
+    'ownershipByParty',
+    'sandboxVersions',
+    'signatureLimits',
+    'voterIndex',
+    'withdrawableInvitations',
+  ],
+  6: ['delegatedProposals'],
+};
+
+it('each feature keeps its first protocol', () => {
+  const rows = Object.entries(FEATURES_BY_PROTOCOL).flatMap(([protocol, features]) =>
+    features.map((feature) => [feature, Number(protocol)]),
+  );
+  expect(FIRST_PROTOCOL).toEqual(Object.fromEntries(rows));
+});
+
+it('a protocol supports a feature from its first protocol on', () => {
+  expect([0, 3, 4, 5].map((protocol) => supports(protocol, 'keepAlives'))).toEqual([false, false, true, true]);
+});
+
+it('an epoch supports a feature only if all its members do', () => {
+  expect(supports(known(5, 4, 3, 4), 'keepAlives')).toBe(false);
+  expect(supports(known(5, 4, 4, 4), 'keepAlives')).toBe(true);
 });
 
 it('an old release reports that it needs an upgrade only once the whole cluster has moved to a newer protocol version', () => {

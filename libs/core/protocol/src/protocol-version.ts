@@ -1,5 +1,3 @@
-import type { EpochTable } from './epochs/epoch-table';
-
 /**
  * The newest protocol version that this build supports. The build also supports all older versions (Spec §7.10). A
  * release that changes how anything is validated, executed or signed must increase this number. It must apply the
@@ -7,71 +5,136 @@ import type { EpochTable } from './epochs/epoch-table';
  */
 export const PROTOCOL_VERSION = 6;
 
+/**
+ * The first protocol of each feature (Spec §7.10). Every feature has its own row, also if others have the same number.
+ * A released row never changes, because members of two releases would then execute one log by different rules.
+ *
+ * The table of state operations has the first protocols of requests and their fields.
+ */
+export const FIRST_PROTOCOL = {
+  /** PBFT can decide in one round of votes (Spec §3.7). `Committee.hasFastPath` has the other conditions. */
+  fastPath: 2,
+  /** A PBFT member may relay a request to the leader first. */
+  leaderFirstRelay: 2,
+  /** Keys, leases, locks and tickets (Spec §14). Members of protocol 1 cannot decode their requests. */
+  sharedState: 2,
+  /** In PBFT, a vote shows that its sender is reachable. */
+  votesAsHeartbeats: 2,
+
+  /** A ticket's arguments can be sent in parts (Spec §15.9). */
+  largeArguments: 3,
+  /** One request can create a lease and acquire a lock with it (Spec §14.5). */
+  lockRequest: 3,
+  /** A new epoch can have other operators (Spec §16). */
+  operatorChanges: 3,
+  /** The member table can name its operators. */
+  operatorNames: 3,
+  /** A change can need the approval of several operators (Spec §16). */
+  operatorThreshold: 3,
+  /** The state stores the operators' changes and their approvals (Spec §16). */
+  pendingChanges: 3,
+  /** A STATUS may announce the quiet interval (Spec §10.1). */
+  quietMode: 3,
+  /** The keys of operators and members always have room in the client table (Spec §9.5). */
+  reservedClientKeys: 3,
+  /** A logger's appointment also covers its restored logs (Spec §12.7). */
+  restoredLogs: 3,
+  /** A successor can start from a snapshot (Spec §7.13). */
+  snapshotSuccessors: 3,
+  /** The member table lists guards, which then need no signed appointment (Spec §12.1). */
+  tableGuards: 3,
+
+  /** Admitted clients and their quotas (Spec §17). */
+  admittedClients: 4,
+  /** Applications (Spec §19). */
+  applications: 4,
+  /** An approver can have several keys (Spec §18.3). */
+  approverKeys: 4,
+  /** Every client that can use the protocol rejects a protected call with the extra arguments of an array method. */
+  arrayCallChecks: 4,
+  /** A change of a policy can have `if_version`. */
+  conditionalPolicies: 4,
+  /** A policy can have `cost_from`, `tiers` and a `unit` (Spec §15.10). */
+  derivedCosts: 4,
+  /** Members remove expired entries before the first write of a batch. */
+  expiryBeforeWrites: 4,
+  /** Members sign a failure's reason and parameters, and no sentence (Spec §14.3). */
+  failureReasons: 4,
+  /** Leases can be renewed without ordering (Spec §14.12). */
+  keepAlives: 4,
+  /** Approvers can vote with passkeys (Spec §18). */
+  passkeys: 4,
+  /** A namespace can list its readers, and a read can name its reader (Spec §17.7). */
+  readPermissions: 4,
+  /** Every client that can use the protocol omits generated values from the key of a tool call (Spec §20). */
+  stableToolKeys: 4,
+
+  /** The history records each request that changes who may do what (Spec §12.6). */
+  accessHistory: 5,
+  /** Operators can roll back, pause and restore applications (Spec §19.7 to §19.9). */
+  appRepairs: 5,
+  /** An operator can restart a budget's window (Spec §15.1). */
+  budgetRestarts: 5,
+  /** The hook and the MCP proxy use ticket keys that do not name their caller. */
+  callerlessKeys: 5,
+  /** The adapters use one ticket key for all versions of a tool in a conversation. */
+  conversationKeys: 5,
+  /** Each approval of a change checks the state request in it (Spec §16.4). */
+  earlyRefusals: 5,
+  /** An operator can settle an unsure ticket before `use_by` (Spec §15.4). */
+  earlySettlement: 5,
+  /** Members find the tickets of equal actions (Spec §15.12). */
+  equalSearch: 5,
+  /** A call of an application can have an idempotency key (Spec §19.6). */
+  idempotencyKeys: 5,
+  /** Members remember the keys of tickets that have run, and shrink old tickets (Spec §15.11). */
+  keyRecords: 5,
+  /** The operators can replace a client's key (Spec §17.10). */
+  keyReplacement: 5,
+  /** An application can have more than 128 KiB of code, and its request can be larger (Spec §9.2). */
+  largeCode: 5,
+  /** A new swarm starts with a larger default quota for each client (Spec §17.4). */
+  largeQuotas: 5,
+  /** A new swarm starts with a larger limit for the bytes of its state. */
+  largeStateLimit: 5,
+  /** A caller without a key can belong to the party whose gateway signed its request (Spec §17.9). */
+  ownershipByParty: 5,
+  /** Applications can use version 2 of the sandbox (Spec §19.4). */
+  sandboxVersions: 5,
+  /** Execution limits the signatures that it verifies (Spec §9.13). */
+  signatureLimits: 5,
+  /** Members list the tickets on which an approver has voted. */
+  voterIndex: 5,
+  /** The state records the invitations of a person, so that a party can withdraw them (Spec §18.1). */
+  withdrawableInvitations: 5,
+
+  /** A session key can sign proposals on behalf of a client (Spec §9.14). */
+  delegatedProposals: 6,
+} as const;
+
+/** The name of a feature that older protocols lack. */
+export type ProtocolFeature = keyof typeof FIRST_PROTOCOL;
+
+/** The part of a member table that determines its protocol. `epoch-table.ts` imports this file, so it is repeated. */
+interface MemberProtocols {
+  readonly members: readonly { readonly protocol: number }[];
+}
+
 /** Returns the protocol of an epoch: the newest that all its members support. */
-export const protocolOf = ({ members }: Pick<EpochTable, 'members'>): number =>
+export const protocolOf = ({ members }: MemberProtocols): number =>
   Math.min(...members.map(({ protocol }) => protocol));
 
-/** Returns true if an epoch has the fast path (Spec §3.7). */
-export const hasFastPath = (table: Pick<EpochTable, 'engine' | 'certificateForm' | 'members'>): boolean =>
-  table.engine === 'pbft' && table.certificateForm === 'signature-list' && protocolOf(table) >= 2;
+/** Returns true if a protocol, or the protocol of an epoch, has a feature. */
+export const supports = (protocol: number | MemberProtocols, feature: ProtocolFeature): boolean =>
+  (typeof protocol === 'number' ? protocol : protocolOf(protocol)) >= FIRST_PROTOCOL[feature];
 
 /**
  * Returns an error message if this build does not support an epoch's protocol, and therefore can neither join nor
  * verify that epoch. Returns undefined otherwise.
  */
-export function unknownRules(table: Pick<EpochTable, 'epoch' | 'members'>): string | undefined {
+export function unknownRules(table: MemberProtocols & { readonly epoch: number }): string | undefined {
   const protocol = protocolOf(table);
   if (protocol <= PROTOCOL_VERSION) return undefined;
   const known = `this release supports only protocols up to ${String(PROTOCOL_VERSION)}`;
   return `epoch ${String(table.epoch)} follows protocol ${String(protocol)}, but ${known}: upgrade to a newer release`;
 }
-
-/**
- * Returns true if an epoch supports the shared state: keys, leases and locks (Spec §14). Members that run protocol 1
- * cannot decode requests for the shared state.
- */
-export const hasSharedState = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 2;
-
-/** Returns true if one request can create a lease and acquire a lock with it (Spec §14.5). */
-export const hasLockRequest = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;
-
-/**
- * Returns true if an epoch supports an operator threshold, pending changes, and guards in the member table (Spec §16).
- */
-export const hasOperatorThreshold = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;
-
-/** Returns true if a STATUS of this epoch may announce the quiet interval (Spec §10.1). */
-export const hasQuietMode = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;
-
-/** Returns true if members sign a failure's reason and parameters, and no sentence (Spec §14.3). */
-export const hasFailureReasons = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
-
-/** Returns true if leases can be renewed without ordering (Spec §14.12). */
-export const hasKeepAlive = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
-
-/** Returns true if execution limits the signatures that it verifies (Spec §9.13). */
-export const hasSignatureLimits = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
-
-/** Returns true if members remember ticket keys, and find equal actions (Spec §15.11, §15.12). */
-export const hasKeyRecords = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
-
-/** Returns true if applications can use version 2 of the sandbox, with its larger code (Spec §19.4). */
-export const hasSandboxVersions = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
-
-/** Returns true if the history records each request that changes who may do what (Spec §12.6). */
-export const hasAccessHistory = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
-
-/** Returns true if the operators can replace a client's key (Spec §17.10). */
-export const hasKeyReplacement = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
-
-/** Returns true if operators can roll back, pause and restore applications (Spec §19.7 to §19.9). */
-export const hasAppRepairs = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
-
-/** Returns true if each approval of a change checks the state request in it (Spec §16.4). */
-export const hasEarlyRefusals = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 5;
-
-/** Returns true if an epoch has admitted clients, quotas and read permissions (Spec §17). */
-export const hasAdmittedClients = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 4;
-
-/** Returns true if a session key can sign proposals on behalf of a client (Spec §9.14). */
-export const hasDelegatedProposals = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 6;

@@ -97,8 +97,8 @@ export function readGrowth(value: Uint8Array, needsAppointment = false): LogGrow
 export interface HeadBasis extends GuardAuthority {
   readonly hash: Hash;
   readonly swarmId: Digest;
-  /** True from protocol 3 on, where an appointment also covers the restored logs of its logger. */
-  readonly isProtocol3?: boolean;
+  /** True if an appointment also covers the restored logs of its logger. */
+  readonly hasRestoredLogs?: boolean;
   readonly verify: KeyVerifier;
 }
 
@@ -136,7 +136,7 @@ export function validateHead(
   const { role, public_key: key, node_id: nodeId } = guard;
   if (role !== 'memory-logger') return `a guard with the role ${role} may not write a log`;
   if (key !== head.key) return 'the appointment is for a different key';
-  const isOwnRestored = basis.isProtocol3 === true && parseLogName(head.value.log).logger === nodeId;
+  const isOwnRestored = basis.hasRestoredLogs === true && parseLogName(head.value.log).logger === nodeId;
   if (nodeId !== head.value.log && !isOwnRestored) return `the appointment is for a different log: ${nodeId}`;
   return (
     (listed ? undefined : appointment && validateAppointment(appointment, basis, timeMs)) ??

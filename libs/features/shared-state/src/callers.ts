@@ -2,10 +2,10 @@ import {
   delegatorOf,
   dropOldest,
   fromBase64Url,
-  hasDelegatedProposals,
   isAboutState,
   isRecord,
   proposalDelegationOf,
+  supports,
   unlessError,
   utf8Text,
   type Committee,
@@ -76,7 +76,7 @@ export class Callers {
   /** Returns the client that owns the signer of an envelope: the one for which its first request acts, valid or not. */
   ownerOf(envelope: Envelope): string {
     const own = envelope.signerKey.slice(2);
-    if (!isAboutState(envelope)) return this.proposerOf(envelope) ?? own;
+    if (!isAboutState(envelope)) return this.proposalCallerOf(envelope) ?? own;
     const [first] = envelope.requests;
     const as = first?.category === 'state' ? delegationIn(first.value) : undefined;
     return (as && this.delegator(own, as)) ?? own;
@@ -86,11 +86,11 @@ export class Callers {
    * Returns the id of the key for which an envelope's requests outside the shared state act, or undefined if the
    * envelope has an invalid delegation (Spec §9.14).
    */
-  proposerOf(envelope: Envelope): string | undefined {
+  proposalCallerOf(envelope: Envelope): string | undefined {
     if (this.lastProposals?.id === envelope.id) return this.lastProposals.proposer;
     const own = envelope.signerKey.slice(2);
     const delegation = proposalDelegationOf(envelope);
-    if (delegation === undefined || !hasDelegatedProposals(this.basis.committee.table)) return own;
+    if (delegation === undefined || !supports(this.basis.committee.table, 'delegatedProposals')) return own;
     const isValid = this.delegator(own, delegation.as) === delegation.proposer;
     this.lastProposals = { id: envelope.id, proposer: isValid ? delegation.proposer : undefined };
     return this.lastProposals.proposer;

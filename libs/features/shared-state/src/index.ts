@@ -53,7 +53,7 @@ export type { ReadOperation, StateView } from './state-view';
 export {
   hasAppData,
   hasClientData,
-  hasProtocol5Data,
+  hasUnsupportedData,
   type InitialState,
   revisionAfter,
   successorState,

@@ -1,6 +1,7 @@
 import {
   canonicalJson,
   DEPLOY_REQUEST_BYTES_MAX,
+  FIRST_PROTOCOL,
   PROTOCOL_VERSION,
   STATE_REQUEST_BYTES_MAX,
   utf8Text,
@@ -10,12 +11,10 @@ import { createRequestCheck } from './operations/request-check';
 import type { StateRequest } from './requests';
 import { fail, type Failure } from './results';
 
-/** The first protocol that has the shared state. */
-const FIRST_PROTOCOL = 2;
 const checks: Check[] = [];
 
 const checkOf = (protocol: number): Check =>
-  (checks[protocol] ??= createRequestCheck(Math.max(FIRST_PROTOCOL, protocol)));
+  (checks[protocol] ??= createRequestCheck(Math.max(FIRST_PROTOCOL.sharedState, protocol)));
 
 /**
  * Validates a JSON value as a request. Returns a failure that names the first invalid field, or undefined if the

@@ -1,14 +1,9 @@
 import type { Version } from '@concordat/page-tree';
 import {
-  hasAdmittedClients,
-  hasAppRepairs,
-  hasEarlyRefusals,
-  hasFailureReasons,
-  hasKeyRecords,
-  hasSignatureLimits,
   invariant,
   protocolOf,
   SignatureMeter,
+  supports,
   type Envelope,
   type Reader,
   type Refusal,
@@ -123,11 +118,11 @@ export class SharedState implements StateView {
     const effects = new ChangeEffects({
       halts,
       apps,
-      canRepairApps: () => hasAppRepairs(this.basis.committee.table),
+      canRepairApps: () => supports(this.basis.committee.table, 'appRepairs'),
       table: () => this.basis.tableAccess,
-      canReplaceKeys: () => hasKeyRecords(this.basis.committee.table),
+      canReplaceKeys: () => supports(this.basis.committee.table, 'keyReplacement'),
       withClientIds: (request) => this.clients.withClientIds(request),
-      refusesEarly: () => hasEarlyRefusals(this.basis.committee.table),
+      refusesEarly: () => supports(this.basis.committee.table, 'earlyRefusals'),
       dryRun: (request, time): Failure | undefined => dryRun({ ...parts, ...handlers }, request, time),
       execute: (request, time) => this.runApproved(request, time),
     });
@@ -270,7 +265,7 @@ export class SharedState implements StateView {
   executorOf(envelope: Signed, time: number): (value: Uint8Array) => Result {
     const workLimit = new WorkLimit('envelope');
     const protocol = protocolOf(this.basis.committee.table);
-    const signatures = hasSignatureLimits(this.basis.committee.table)
+    const signatures = supports(this.basis.committee.table, 'signatureLimits')
       ? new EnvelopeSignatures(this.signatureMeter, (as) => this.callers.of(envelope, as))
       : undefined;
     return (value) => {
@@ -292,14 +287,14 @@ export class SharedState implements StateView {
   /** Returns false if the key for which an envelope acts may not make requests outside the shared state (Spec §17.2). */
   permits(envelope: Envelope, time: number): boolean {
     if (envelope.signer.kind === 'gateway') return true;
-    const proposer = this.callers.proposerOf(envelope);
+    const proposer = this.callers.proposalCallerOf(envelope);
     if (proposer === undefined) return false;
     return this.revision === 0 || this.clients.access.refusal(proposer, true, time) === undefined;
   }
 
   /** Returns the groups in which the record of an envelope's signer counts, or a refusal if one is full (Spec §17.3). */
   recordGroups(envelope: Envelope, sizeOf: (group?: string) => number): readonly string[] | Refusal {
-    if (this.revision === 0 || !hasAdmittedClients(this.basis.committee.table)) return [];
+    if (this.revision === 0 || !supports(this.basis.committee.table, 'admittedClients')) return [];
     return this.clients.access.recordGroups(this.callers.ownerOf(envelope), sizeOf);
   }
 
@@ -346,7 +341,7 @@ export class SharedState implements StateView {
 
   private beforeFirstWrite(time: number): void {
     this.batchHasWrite = true;
-    if (!hasAdmittedClients(this.basis.committee.table)) return;
+    if (!supports(this.basis.committee.table, 'expiryBeforeWrites')) return;
     this.tickets.dropExpired(time);
     this.applications.invocations.records.expire(time);
     if (this.applications.continueRemoval()) this.lastOtherChange = this.scopes.lastRuleChange = this.revision;
@@ -355,7 +350,7 @@ export class SharedState implements StateView {
   /** Returns an outcome as members sign it. The epoch of the execution decides, even if they sign in a later one. */
   private signedForm(outcome: object): object {
     return mapFailure(outcome, (failure) =>
-      hasFailureReasons(this.basis.committee.table) ? failure : withSentence(failure),
+      supports(this.basis.committee.table, 'failureReasons') ? failure : withSentence(failure),
     );
   }
 

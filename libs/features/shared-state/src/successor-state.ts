@@ -1,5 +1,5 @@
 import type { Version } from '@concordat/page-tree';
-import { Writer, type Hash } from '@concordat/protocol';
+import { supports, Writer, type Hash, type ProtocolFeature } from '@concordat/protocol';
 import { AppRegistry } from './applications/app-registry';
 import { Rules } from './clients/rules';
 import { History } from './history';
@@ -72,13 +72,20 @@ export const hasClientData = (pages: Version | undefined): boolean =>
 /** Returns true if a state has applications, which need protocol 4. */
 export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pages, SPACES.application);
 
-/** Returns true if a state has key or idempotency records, replaced keys or rules that need protocol 5. */
-export function hasProtocol5Data(hash: Hash, pages: Version | undefined): boolean {
-  if ([...APP_REPAIRS, SPACES.retention, SPACES.clientKey].some((space) => hasEntries(pages, space))) return true;
-  const store = new Store(hash, pages);
-  if (new AppRegistry(store).all.some((app) => (app.sandbox ?? app.lone_pause) !== undefined)) return true;
-  const { large_quotas: hasLargeQuotas, owners_by_party: isByParty } = new Rules(store).terms;
-  return (hasLargeQuotas ?? isByParty) !== undefined;
+/** Returns true if a state has key or idempotency records, replaced keys or rules that a protocol would ignore. */
+export function hasUnsupportedData(hash: Hash, pages: Version | undefined, protocol: number): boolean {
+  const apps = () => new AppRegistry(new Store(hash, pages)).all;
+  const terms = () => new Rules(new Store(hash, pages)).terms;
+  const uses: readonly (readonly [ProtocolFeature, () => boolean])[] = [
+    ['keyRecords', () => hasEntries(pages, SPACES.retention)],
+    ['keyReplacement', () => hasEntries(pages, SPACES.clientKey)],
+    ['appRepairs', () => APP_REPAIRS.some((space) => hasEntries(pages, space))],
+    ['appRepairs', () => apps().some((app) => app.lone_pause !== undefined)],
+    ['sandboxVersions', () => apps().some((app) => app.sandbox !== undefined)],
+    ['largeQuotas', () => terms().large_quotas !== undefined],
+    ['ownershipByParty', () => terms().owners_by_party !== undefined],
+  ];
+  return uses.some(([feature, isUsed]) => !supports(protocol, feature) && isUsed());
 }
 
 /**

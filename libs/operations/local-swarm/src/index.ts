@@ -17,7 +17,7 @@ export {
   checkOperatorForm,
   foundingThreshold,
   operatorCountOf,
-  supportsThreshold,
+  formSupports,
   type OperatorForm,
 } from './folder/operator-form';
 export { createOperatorKeys, numberedKeyFiles } from './folder/operator-keys';

@@ -10,7 +10,7 @@ import {
   foundingThreshold,
   operatorCountOf,
   settingsOf,
-  supportsThreshold,
+  formSupports,
   tableGuardIn,
   type OperatorForm,
   type SwarmForm,
@@ -86,7 +86,7 @@ export function foundSwarm(files: Files, out: string, founding: Founding): Genes
   for (const { file } of operatorKeys) files.note(file);
   const operators = operatorKeys.map(({ publicKey }) => publicKey);
   // Unlike a signed appointment, an entry in the member table can be revoked, and is valid under any threshold.
-  const guards = supportsThreshold(founding)
+  const guards = formSupports(founding, 'tableGuards')
     ? GUARD_ROLES.map((role) => tableGuardIn(join(out, role), role, scheme))
     : [];
   for (const { role } of guards) files.note(keyFileOf(out, role));

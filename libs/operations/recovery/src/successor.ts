@@ -1,10 +1,10 @@
 import { must } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import { originId, type Predecessor } from '@concordat/protocol';
+import { originId, supports, type Predecessor } from '@concordat/protocol';
 import {
   hasAppData,
   hasClientData,
-  hasProtocol5Data,
+  hasUnsupportedData,
   type InitialState,
   revisionAfter,
   successorState,
@@ -23,13 +23,16 @@ function derive({ state, pages, logTime, genesis }: Snapshot, stoppedAt: number)
 
 /** Throws a CertificateError if a successor with this protocol would ignore the snapshot's applications, rules or records. */
 export function checkSuccessorProtocol({ pages }: Snapshot, protocol: number): void {
-  must(protocol >= 4 || !hasAppData(pages), `it has applications, so the successor needs protocol 4, not ${protocol}`);
   must(
-    protocol >= 4 || !hasClientData(pages),
+    supports(protocol, 'applications') || !hasAppData(pages),
+    `it has applications, so the successor needs protocol 4, not ${protocol}`,
+  );
+  must(
+    supports(protocol, 'admittedClients') || !hasClientData(pages),
     `it has admitted clients or rules for them, so the successor needs protocol 4, not ${protocol}`,
   );
   must(
-    protocol >= 5 || !hasProtocol5Data(nativeHash, pages),
+    !hasUnsupportedData(nativeHash, pages, protocol),
     `it has records of ticket keys or rules for clients that older protocols ignore, so the successor needs protocol 5, not ${protocol}`,
   );
 }

@@ -74,7 +74,6 @@ export type { ActionCall, ActionOptions, CommandOf, Executor } from './actions/a
 export { revokeCommand, settleAdvice } from './actions/advice';
 export { equalTickets } from './actions/equal-tickets';
 export { LATEST_MAX, latestTickets } from './actions/listed-tickets';
-export { hasEqualSearch, SEARCH_PROTOCOL } from './actions/loop-client';
 export { KEY_CHECK_MS } from './tickets/key-lookup';
 export { currentPolicy, type Outlook, outlookOf } from './actions/replaced-approvers';
 export { lastBegunId } from './actions/remembered-run';

@@ -1,4 +1,4 @@
-import { DAY_MS } from '@concordat/protocol';
+import { DAY_MS, FIRST_PROTOCOL, supports } from '@concordat/protocol';
 import { RECORD_BYTES, REMEMBER_MS } from '@concordat/shared-state';
 import { ChangeRequester, CliError, EXIT } from '@concordat/tooling';
 import { type Command } from 'commander';
@@ -7,11 +7,9 @@ import { roundedSizeText } from '../../arguments/size';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 
-/** The first protocol in which members remember the keys of tickets. */
-const KEY_RECORDS = 5;
 const REMEMBER_DAYS = REMEMBER_MS / DAY_MS;
 const KEYS_NOTE =
-  `once all members have protocol ${KEY_RECORDS}, they remember the key of each ticket that has run for ${REMEMBER_DAYS} days, unless its policy has \`--remember 0\` or keeps tickets for less than 30 days. ` +
+  `once all members have protocol ${FIRST_PROTOCOL.keyRecords}, they remember the key of each ticket that has run for ${REMEMBER_DAYS} days, unless its policy has \`--remember 0\` or keeps tickets for less than 30 days. ` +
   `A key takes ${RECORD_BYTES} bytes, so 1,000 tickets a day add ${roundedSizeText(1000 * REMEMBER_DAYS * RECORD_BYTES)}. The upgrade raises no limit, share or quota, and a full one refuses new tickets. ` +
   'After a day of normal use, `concordat status` shows how many days the room lasts, and how to make more.';
 
@@ -32,7 +30,7 @@ export function registerUpgrade(program: Command, session: Session): void {
         asking.api.call('get_cluster_status'),
       ]);
       const recorded = members.find(({ node_id: name }) => name === node)?.protocol ?? 1;
-      if (recorded < KEY_RECORDS && protocol >= KEY_RECORDS)
+      if (!supports(recorded, 'keyRecords') && supports(protocol, 'keyRecords'))
         session.output.event({ event: 'keys_remembered', message: KEYS_NOTE }, `note: ${KEYS_NOTE}`);
       if (recorded < protocol)
         return requestChange(asking, () => ({ kind: 'upgrade', node_id: node, protocol }), options, session);

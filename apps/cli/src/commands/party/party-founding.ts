@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { DEFAULT_GUARDS_PORT, type GuardName, GUARDS } from '@concordat/local-swarm';
-import { type EpochTable, hasAdmittedClients, operatorThresholdOf, OPERATORS_MAX } from '@concordat/protocol';
+import { type EpochTable, operatorThresholdOf, OPERATORS_MAX, supports } from '@concordat/protocol';
 import {
   type FoundingTerms,
   foundParty,
@@ -109,7 +109,7 @@ async function found(
     folder,
     output,
     `A change needs ${operatorThresholdOf(table)} of ${table.operators.length} operators.`,
-    ...(hasAdmittedClients(table) && predecessor === undefined
+    ...(supports(table, 'admittedClients') && predecessor === undefined
       ? ['The parties share three quarters of the state, and keys that no party admits get one quarter.']
       : []),
     'Compare the swarm fingerprint with every other party. If all are equal, start with `concordat run`.',

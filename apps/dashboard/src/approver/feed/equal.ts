@@ -1,3 +1,4 @@
+import { supports } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import { type Found, readTickets, unless } from './reads';
 import type { Session } from './session';
@@ -41,7 +42,7 @@ async function searchRecent(session: Session, { id, kind, digest }: Ticket, last
 /** Finds the actions that a waiting ticket may repeat. A dishonest requester omits the remark in the purpose. */
 export async function findEqual(session: Session, ticket: Ticket, last?: Equal): Promise<Equal> {
   if (ticket.state !== 'asked') return NONE;
-  if (session.protocol() < 5) return searchRecent(session, ticket, last);
+  if (!supports(session.protocol(), 'equalSearch')) return searchRecent(session, ticket, last);
   // An approver that was removed after her vote still sees the ticket, but cannot search.
   return (await unless('NO_POLICY', askMembers(session, ticket))) ?? NONE;
 }

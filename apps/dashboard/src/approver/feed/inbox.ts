@@ -1,3 +1,4 @@
+import { supports } from '@concordat/protocol';
 import { approverWithKey, type Policy, type Ticket } from '@concordat/shared-state';
 import { isApprover, type Standing, standingOf } from '../model/standing';
 import { type Participants, readParticipants } from './participants';
@@ -37,7 +38,7 @@ async function findWaiting(session: Session, depth: number): Promise<Found> {
 }
 
 async function findVoted(session: Session, policies: readonly Policy[], depth: number): Promise<Found> {
-  if (session.protocol() < 5) return readTickets(session, {}, depth * INBOX_STEP.voted.pages);
+  if (!supports(session.protocol(), 'voterIndex')) return readTickets(session, {}, depth * INBOX_STEP.voted.pages);
   // Each policy can list the passkey under another approver id.
   const voters = new Set([session.id, ...policies.flatMap((each) => approverWithKey(each, session.id)?.id ?? [])]);
   const lists = await Promise.all(

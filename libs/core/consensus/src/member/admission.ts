@@ -1,10 +1,10 @@
 import {
   BATCH_OVERHEAD_BYTES,
-  hasSharedState,
   isAboutState,
   MEMBER_CATEGORIES,
   OBSERVER,
   reject,
+  supports,
   type Authentic,
   type Category,
   type Envelope,
@@ -86,7 +86,7 @@ export class Admission {
         'inauthentic_request',
         'the signing key is not admitted with a role that may write, or its admission has ended, or its delegation is invalid: see `concordat client show`',
       );
-    if (isAboutState(envelope) && !hasSharedState(committee.table))
+    if (isAboutState(envelope) && !supports(committee.table, 'sharedState'))
       return reject(
         'malformed',
         'requests on keys, locks and tickets need protocol 2, but the swarm runs protocol 1: see `concordat member upgrade`',

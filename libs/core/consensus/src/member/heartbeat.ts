@@ -1,4 +1,4 @@
-import { OBSERVER, protocolOf, QUIET_INTERVAL_MS, type Digest, type Millis } from '@concordat/protocol';
+import { OBSERVER, QUIET_INTERVAL_MS, supports, type Digest, type Millis } from '@concordat/protocol';
 import type { Context } from './context';
 
 /**
@@ -26,7 +26,7 @@ export class Heartbeat {
 
   constructor(private readonly context: Context) {
     const { table } = context.committee;
-    this.votesCountAsHeartbeats = table.engine === 'pbft' && protocolOf(table) >= 2;
+    this.votesCountAsHeartbeats = table.engine === 'pbft' && supports(table, 'votesAsHeartbeats');
   }
 
   /** Records that a STATUS is being sent. */

@@ -1,4 +1,4 @@
-import { hasQuietMode, OBSERVER, QUIET_INTERVAL_MS, type Millis } from '@concordat/protocol';
+import { OBSERVER, QUIET_INTERVAL_MS, supports, type Millis } from '@concordat/protocol';
 import type { PeerState } from '../replica';
 import type { Context } from './context';
 
@@ -19,7 +19,7 @@ export class QuietMode {
   constructor(private readonly context: Context) {
     const { quietAfterMs = Infinity, idleStatusIntervalMs, statusIntervalMs } = context.config;
     const isOn =
-      hasQuietMode(context.committee.table) &&
+      supports(context.committee.table, 'quietMode') &&
       context.self !== OBSERVER &&
       idleStatusIntervalMs === undefined &&
       statusIntervalMs < QUIET_INTERVAL_MS;

@@ -1,6 +1,6 @@
 import {
   BATCH_OVERHEAD_BYTES,
-  protocolOf,
+  supports,
   type Digest,
   type Envelope,
   type MemberIndex,
@@ -56,7 +56,7 @@ export class Relay {
     private readonly leaderWatch?: LeaderWatch,
   ) {
     const { table } = context.committee;
-    this.asksLeaderFirst = table.engine === 'pbft' && protocolOf(table) >= 2;
+    this.asksLeaderFirst = table.engine === 'pbft' && supports(table, 'leaderFirstRelay');
   }
 
   /** Queues an envelope that this member has admitted. */

@@ -3,13 +3,13 @@ import {
   decodeEpochTable,
   encodeEpochTable,
   equalBytes,
-  hasOperatorThreshold,
   invariant,
   isRefusal,
   LayoutError,
   operationBytes,
   parseSystemRequest,
   refuse,
+  supports,
   type Operation,
   type Refusal,
   type TableChange,
@@ -223,7 +223,9 @@ export class Membership {
     if (pending.epoch !== table.epoch + 1 || pending.baseSequence <= table.baseSequence)
       throw new LayoutError('the pending table does not follow the current one');
     const { epoch, baseSequence, f, members, operators, operatorThreshold, operatorNames, guards } = table;
-    const ofOperators = hasOperatorThreshold(table) ? { operators, operatorThreshold, operatorNames, guards } : {};
+    const ofOperators = supports(table, 'operatorChanges')
+      ? { operators, operatorThreshold, operatorNames, guards }
+      : {};
     const reverted = { ...pending, epoch, baseSequence, f, members, ...ofOperators };
     if (!equalBytes(encodeEpochTable(reverted), encodeEpochTable(table)))
       throw new LayoutError('the pending member table changes a setting that must be the same in all epochs');

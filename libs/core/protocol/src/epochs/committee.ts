@@ -3,7 +3,7 @@ import { epochTableHash } from './epoch-table-codec';
 import type { Hash } from '../hash';
 import { OBSERVER, type Digest, type Epoch, type MemberIndex, type NodeId, type View } from '../ids';
 import { leaderSchedule } from './leader-schedule';
-import { hasFastPath } from '../protocol-version';
+import { supports } from '../protocol-version';
 import { faultyWeightMax, quorumByCount, quorumByWeight } from './quorum';
 
 /**
@@ -45,7 +45,8 @@ export class Committee {
     this.quorumWeight = table.weightedVoting ? quorumByWeight(weights, this.f) : quorumByCount(this.n, this.f);
     this.faultyWeight = faultyWeightMax(weights, this.f);
     this.voters = this.indexesInOrder.filter((member) => this.isVoter(member));
-    this.hasFastPath = hasFastPath(table);
+    this.hasFastPath =
+      table.engine === 'pbft' && table.certificateForm === 'signature-list' && supports(table, 'fastPath');
     this.hash = epochTableHash(hash, table);
     table.members.forEach((member, index) => this.indexes.set(member.nodeId, index as MemberIndex));
     this.schedule = leaderSchedule(table);

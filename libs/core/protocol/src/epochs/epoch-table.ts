@@ -1,4 +1,5 @@
 import { isId, type Epoch, type NodeId, type Sequence } from '../ids';
+import { FIRST_PROTOCOL, supports } from '../protocol-version';
 import { violation, violationAt, type Violation } from '../system/violation';
 import { faultsTolerated, quorumByWeight } from './quorum';
 
@@ -238,14 +239,14 @@ function checkOperatorFields(table: EpochTable): void {
   }
   if (new Set(guards.map(({ publicKey }) => publicKey.join())).size < guards.length)
     throw new EpochTableError('guards', violation('table_repeats_key'));
-  const used = {
-    operator_threshold: operatorThreshold > 1,
-    operator_names: operatorNames.length > 0,
-    guards: guards.length > 0,
-  };
-  for (const [field, isUsed] of Object.entries(used))
-    if (isUsed && table.members.some(({ protocol }) => protocol < 3))
-      throw new EpochTableError(field, 'needs protocol 3 or newer');
+  const fields = [
+    ['operator_threshold', 'operatorThreshold', operatorThreshold > 1],
+    ['operator_names', 'operatorNames', operatorNames.length > 0],
+    ['guards', 'tableGuards', guards.length > 0],
+  ] as const;
+  for (const [field, feature, isUsed] of fields)
+    if (isUsed && !supports(table, feature))
+      throw new EpochTableError(field, `needs protocol ${String(FIRST_PROTOCOL[feature])} or newer`);
 }
 
 /** Validates a member table. Throws an EpochTableError that names the invalid field. */

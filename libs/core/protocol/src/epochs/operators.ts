@@ -1,5 +1,5 @@
 import { toBase64Url } from '../bytes';
-import { hasOperatorThreshold } from '../protocol-version';
+import { supports } from '../protocol-version';
 import type { EpochTable } from './epoch-table';
 
 /** The fields that protocol 3 adds to the member table (Spec §2.4). */
@@ -43,4 +43,4 @@ export const namedOperators = ({
  * prevent its own removal.
  */
 export const reservedClientKeys = (table: EpochTable): Uint8Array[] =>
-  hasOperatorThreshold(table) ? [...table.operators, ...table.members.map(({ publicKey }) => publicKey)] : [];
+  supports(table, 'reservedClientKeys') ? [...table.operators, ...table.members.map(({ publicKey }) => publicKey)] : [];

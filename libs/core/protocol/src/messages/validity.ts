@@ -7,7 +7,7 @@ import { ROOT_VIEW } from '../log/block';
 import type { Committee } from '../epochs/committee';
 import type { EngineName } from '../epochs/epoch-table';
 import type { Hash } from '../hash';
-import { hasQuietMode } from '../protocol-version';
+import { supports } from '../protocol-version';
 import type {
   Checkpoint,
   Commit,
@@ -23,7 +23,6 @@ import type {
 import { checkEpochChange } from '../epochs/epoch-change';
 import type { Epochs } from '../epochs/epochs';
 import { OBSERVER, type Epoch } from '../ids';
-import { hasSharedState } from '../protocol-version';
 import { checkProposal, checkTimeout, checkViewProof } from '../certificates/quorum-certificates';
 import type { CertificateVerifier } from '../certificates/quorum-signatures';
 import { reject, type Rejection } from './rejection';
@@ -172,7 +171,7 @@ export function checkContent(context: ValidityContext, message: Signed): Rejecti
       return checkEnvelopes(context, message.batch.envelopes);
     case 'status':
       return message.quietIntervalMs === undefined ||
-        hasQuietMode((context.epochs.of(message.epoch) ?? context.committee).table)
+        supports((context.epochs.of(message.epoch) ?? context.committee).table, 'quietMode')
         ? undefined
         : reject('malformed', 'a STATUS must not announce a quiet interval before protocol 3');
     // A chunk is verified later, against the offer to which it belongs.
@@ -221,7 +220,7 @@ function checkShare({ table }: Committee, { kind, share }: Commit | Checkpoint |
 
 function checkEnvelopes(context: ValidityContext, envelopes: readonly Envelope[]): Rejection | undefined {
   for (const envelope of envelopes) {
-    if (isAboutState(envelope) && !hasSharedState(context.committee.table))
+    if (isAboutState(envelope) && !supports(context.committee.table, 'sharedState'))
       return reject('malformed', `envelope ${envelope.id}: protocol 1 does not support requests of category 'state'`);
     if (!context.verifyEnvelope(envelope))
       return reject(

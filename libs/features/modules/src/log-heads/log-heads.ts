@@ -64,7 +64,7 @@ export class LogHeads implements LogHeadsView {
    * previous epoch.
    */
   constructor(
-    private readonly basis: HeadBasis,
+    private readonly basis: HeadBasis & { readonly hasTableGuards: boolean },
     known: readonly WitnessedHead[] = [],
   ) {
     this.byLog = new Map(known.map((head) => [head.log, head]));
@@ -112,7 +112,7 @@ export class LogHeads implements LogHeadsView {
 
   /** Readers find a logger's restores by counting its logs, so the logs must be consecutive, and only the last grows. */
   private validateRestores(log: string): string | undefined {
-    if (this.basis.isProtocol3 !== true) return undefined;
+    if (this.basis.hasRestoredLogs !== true) return undefined;
     const { logger, restores } = parseLogName(log);
     const next = logName({ logger, restores: restores + 1 });
     if (this.byLog.has(next)) return `the log ${log} has ended: it was restored as ${next}`;
@@ -125,7 +125,7 @@ export class LogHeads implements LogHeadsView {
     // Only gateways may submit log heads, because a gateway verifies a head before submitting it. If clients could
     // submit heads, any client could make all members waste time on invalid signatures.
     if (signer.kind !== 'gateway') return refuse('only gateways may submit log heads');
-    const growth = readGrowth(value, this.basis.isProtocol3 !== true);
+    const growth = readGrowth(value, !this.basis.hasTableGuards);
     if (typeof growth === 'string') return refuse(growth);
     const { head, appointment, proof } = growth;
     const last = this.byLog.get(head.value.log);

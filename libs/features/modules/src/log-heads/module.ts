@@ -1,11 +1,18 @@
 import type { Module, ModuleContext } from '@concordat/consensus';
-import { hasOperatorThreshold } from '@concordat/protocol';
+import { supports } from '@concordat/protocol';
 import { outcomeOf } from '../outcome';
 import { LogHeads, type LogHeadsView, type WitnessedHead } from './log-heads';
 
 const logHeadsOf = ({ hash, swarmId, committee, verify }: ModuleContext, known: readonly WitnessedHead[]): LogHeads =>
   new LogHeads(
-    { ...committee.table, isProtocol3: hasOperatorThreshold(committee.table), hash, swarmId, verify },
+    {
+      ...committee.table,
+      hasRestoredLogs: supports(committee.table, 'restoredLogs'),
+      hasTableGuards: supports(committee.table, 'tableGuards'),
+      hash,
+      swarmId,
+      verify,
+    },
     known,
   );
 

@@ -1,7 +1,7 @@
 import { ZERO_DIGEST } from '@concordat/protocol';
 import type { OperatorRequest } from '../changes/subject';
 import { CHANGE_BOUNDS } from '../changes/types';
-import { hasProtocol5Data } from '../successor-state';
+import { hasUnsupportedData } from '../successor-state';
 import { call, deploy, detailsIn, PAUSE, QUERY, REMOVE, RESUME, rollback } from '../testing/app-requests';
 import { basisIn, Bench } from '../testing/bench';
 import { approvalBy, OPERATORS, withThreshold } from '../testing/threshold-bench';
@@ -95,5 +95,5 @@ it.each([false, true])('a successor needs protocol 5 exactly if one operator may
   old.ask('operator', deploy('code'));
   old.upgrade();
   old.ask('operator', deploy('code', { lone_pause: mayPause }));
-  expect(hasProtocol5Data(basis.hash, old.state.commit())).toBe(mayPause);
+  expect(hasUnsupportedData(basis.hash, old.state.commit(), 4)).toBe(mayPause);
 });

@@ -2,7 +2,7 @@ import { DAY_MS, portableHash, ZERO_DIGEST } from '@concordat/protocol';
 import { SPACES } from '../layout';
 import type { StateRequest } from '../requests';
 import type { Failure, Outcomes } from '../results';
-import { hasProtocol5Data } from '../successor-state';
+import { hasUnsupportedData } from '../successor-state';
 import { basisIn, Bench, idOf } from '../testing/bench';
 import { admissionOf } from '../testing/client-bench';
 import { replacement } from '../testing/replacement';
@@ -137,10 +137,10 @@ describe('a call with an idempotency key', () => {
     old.ask('operator', DEPLOY);
     expect(old.ask('ann', WRITE)).toMatchObject({ reason: 'unknown_field', params: { field: 'idempotency_key' } });
     old.ask('ann', plain());
-    expect(hasProtocol5Data(portableHash, old.state.commit())).toBe(false);
+    expect(hasUnsupportedData(portableHash, old.state.commit(), 4)).toBe(false);
     old.upgrade();
     expect(old.ask('ann', WRITE)).toEqual(old.ask('ann', WRITE));
-    expect(hasProtocol5Data(portableHash, old.state.commit())).toBe(true);
+    expect(hasUnsupportedData(portableHash, old.state.commit(), 4)).toBe(true);
   });
 
   it.each(['', 'a\nb', 'é'.repeat(257)])('rejects invalid key %#', (key) => {

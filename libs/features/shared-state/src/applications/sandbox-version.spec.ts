@@ -1,5 +1,5 @@
 import { STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
-import { hasProtocol5Data } from '../successor-state';
+import { hasUnsupportedData } from '../successor-state';
 import { basisIn, Bench } from '../testing/bench';
 import type { Program, Sandbox } from './sandbox';
 import { APP_BOUNDS, type DeployApp } from './types';
@@ -25,7 +25,7 @@ describe("an application's version of the sandbox", () => {
     const bench = new Bench(basis);
     bench.upgrade();
     deploy(bench);
-    expect(hasProtocol5Data(basis.hash, bench.state.commit())).toBe(true);
+    expect(hasUnsupportedData(basis.hash, bench.state.commit(), 4)).toBe(true);
     bench.succeed(1000);
     expect(bench.ask('ann', { op: 'get_app', app: 'a' })).toMatchObject({ app: { sandbox: 2 } });
   });

@@ -1,4 +1,4 @@
-import { hasAdmittedClients, hasKeyRecords, type EpochTable } from '@concordat/protocol';
+import { type EpochTable, supports } from '@concordat/protocol';
 import { Records } from '../changes/records';
 import type { Store } from '../store';
 import type { AccessRules, Share } from './types';
@@ -20,8 +20,12 @@ const isOfParties = ({ members, operatorNames = [] }: EpochTable): boolean =>
 
 /** Returns the rules with which an empty state starts, or undefined if its protocol has no rules. */
 function foundingTerms(genesis: EpochTable): Terms | undefined {
-  if (!hasKeyRecords(genesis)) return hasAdmittedClients(genesis) ? OF_NEW_SWARM : undefined;
-  return { ...OF_NEW_SWARM, large_quotas: true, ...(isOfParties(genesis) && { owners_by_party: true }) };
+  if (!supports(genesis, 'admittedClients')) return undefined;
+  return {
+    ...OF_NEW_SWARM,
+    ...(supports(genesis, 'largeQuotas') && { large_quotas: true }),
+    ...(supports(genesis, 'ownershipByParty') && isOfParties(genesis) && { owners_by_party: true }),
+  };
 }
 
 /** Stores the operators' rules for clients (Spec §17.4). */

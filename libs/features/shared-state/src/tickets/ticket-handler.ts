@@ -1,4 +1,4 @@
-import { hasKeyRecords } from '@concordat/protocol';
+import { supports } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import { POOL_ACCOUNT, type Account } from '../clients/accounts';
 import { excessOf } from '../clients/quotas';
@@ -68,13 +68,13 @@ export class TicketHandler implements TicketView {
     const storedArguments = this.large.stored;
     this.retention = new Retention({ store: parts.store, hash: basis.hash, registry, policies, storedArguments });
     this.lookup = new TicketLookup(registry, this.retention.records);
-    this.hasRecords = hasKeyRecords(basis.committee.table);
+    this.hasRecords = supports(basis.committee.table, 'keyRecords');
     this.lifecycle = this.lifecycleOf(basis);
   }
 
   /** Continues in the next epoch, whose members vote on expiry. */
   beginEpoch(basis: Pick<Basis, 'hash' | 'committee'>): void {
-    this.hasRecords = hasKeyRecords(basis.committee.table);
+    this.hasRecords = supports(basis.committee.table, 'keyRecords');
     this.lifecycle = this.lifecycleOf(basis);
   }
 

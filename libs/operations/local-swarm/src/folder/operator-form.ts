@@ -1,4 +1,11 @@
-import { operatorThresholdOf, PROTOCOL_VERSION, type EpochTable } from '@concordat/protocol';
+import {
+  FIRST_PROTOCOL,
+  operatorThresholdOf,
+  PROTOCOL_VERSION,
+  supports,
+  type EpochTable,
+  type ProtocolFeature,
+} from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
 
 /** The operators of a new swarm, as `up`, `setup genesis` and `setup provision` take them. */
@@ -9,11 +16,9 @@ export interface OperatorForm {
   readonly protocolVersion?: number;
 }
 
-const THRESHOLD_PROTOCOL = 3;
-
-/** Returns true if the protocol of a new swarm has an operator threshold, and guards in the member table. */
-export const supportsThreshold = ({ protocolVersion = PROTOCOL_VERSION }: OperatorForm): boolean =>
-  protocolVersion >= THRESHOLD_PROTOCOL;
+/** Returns true if the protocol of a new swarm has a feature. */
+export const formSupports = ({ protocolVersion = PROTOCOL_VERSION }: OperatorForm, feature: ProtocolFeature): boolean =>
+  supports(protocolVersion, feature);
 
 /** Returns the number of operator keys to generate. The default is the least number that the threshold allows. */
 export const operatorCountOf = (form: OperatorForm): number => form.operators ?? form.operatorThreshold ?? 1;
@@ -26,14 +31,14 @@ export const operatorCountOf = (form: OperatorForm): number => form.operators ??
 export function foundingThreshold(form: OperatorForm, count = operatorCountOf(form)): number {
   const { operatorThreshold: threshold, operators, protocolVersion } = form;
   if (threshold === undefined)
-    return operators !== undefined && supportsThreshold(form) ? Math.floor(count / 2) + 1 : 1;
+    return operators !== undefined && formSupports(form, 'operatorThreshold') ? Math.floor(count / 2) + 1 : 1;
   if (threshold > count)
     throw usageError(
       `--operator-threshold is ${threshold}, but the number of operators is ${count}: lower the threshold, or add operators with --operators.`,
     );
-  if (threshold > 1 && !supportsThreshold(form))
+  if (threshold > 1 && !formSupports(form, 'operatorThreshold'))
     throw usageError(
-      `--operator-threshold ${threshold} needs protocol ${THRESHOLD_PROTOCOL}, but --protocol-version is ${String(protocolVersion)}: omit one of the two options.`,
+      `--operator-threshold ${threshold} needs protocol ${FIRST_PROTOCOL.operatorThreshold}, but --protocol-version is ${String(protocolVersion)}: omit one of the two options.`,
     );
   return threshold;
 }

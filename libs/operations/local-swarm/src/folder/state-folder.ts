@@ -21,7 +21,7 @@ import {
   checkOperatorForm,
   foundingThreshold,
   operatorCountOf,
-  supportsThreshold,
+  formSupports,
   type OperatorForm,
 } from './operator-form';
 import { createOperatorKeys, publicKeyIn } from './operator-keys';
@@ -134,7 +134,7 @@ function createState(
   const members = createMemberKeys(folder, nodes, 'ed25519', needsBlsKeys(settings));
   const operators = createOperatorKeys(folder, operatorCountOf(form), 'ed25519').map(({ publicKey }) => publicKey);
   // Guards in the member table keep working when the operators or their threshold change later.
-  const guards = supportsThreshold(form)
+  const guards = formSupports(form, 'tableGuards')
     ? GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519'))
     : [];
   keepSnapshot(folder, form);

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { EpochFollower } from '@concordat/client/internal';
 import { GUARD_ROLES, type GuardRole } from '@concordat/guards';
-import { equalBytes, hasOperatorThreshold, toBase64Url, type EpochTable, type TableGuard } from '@concordat/protocol';
+import { equalBytes, supports, toBase64Url, type EpochTable, type TableGuard } from '@concordat/protocol';
 import { messageOf, primitivesOf } from '@concordat/tooling';
 import { tableGuardIn } from '../folder/guard-credentials';
 import { guardFolderIn } from '../folder/state-folder';
@@ -47,9 +47,9 @@ export class GuardListing {
     });
   }
 
-  /** True once the swarm is known to follow protocol 3. */
+  /** True once the swarm is known to follow a protocol that lists guards in the member table. */
   get isSupported(): boolean {
-    return hasOperatorThreshold(this.follower.epochs.newest.table);
+    return supports(this.follower.epochs.newest.table, 'tableGuards');
   }
 
   /** Adds the missing guards, if the swarm follows protocol 3. Never rejects. */

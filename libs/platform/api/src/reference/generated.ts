@@ -1,3 +1,4 @@
+import { FIRST_PROTOCOL, PROTOCOL_VERSION } from '@concordat/protocol';
 import {
   FAILURE_MESSAGES,
   operationEntry,
@@ -73,11 +74,26 @@ const pythonCatalogue = Object.entries(FAILURE_MESSAGES).flatMap(([code, reasons
   '    },',
 ]);
 
+const pythonFeatures = Object.entries(FIRST_PROTOCOL).map(([feature, protocol]) => ({
+  name: feature.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
+  protocol,
+}));
+
+const pythonProtocols = [
+  `PROTOCOL_VERSION = ${PROTOCOL_VERSION}`,
+  'ProtocolFeature = Literal[',
+  ...pythonFeatures.map(({ name }) => `    "${name}",`),
+  ']',
+  'FIRST_PROTOCOL: dict[ProtocolFeature, int] = {',
+  ...pythonFeatures.map(({ name, protocol }) => `    "${name}": ${protocol},`),
+  '}',
+];
+
 const specified = called.filter(({ name, topic }) => topic === 'Proposals' || ALSO_SPECIFIED.includes(name));
 
 /**
- * The generated content, by file path. It comes from the table of operations and from the displayed
- * texts of the shared state's errors. Each value is either the whole file, or the file's marked sections by name.
+ * The generated content, by file path. It comes from the tables of operations and of protocol features, and from the
+ * displayed texts of the shared state's errors. Each value is either the whole file, or its marked sections by name.
  */
 export const GENERATED: Readonly<Record<string, string | Readonly<Record<string, string>>>> = {
   'libs/platform/api/src/routes.json': `{\n${called.map(routeLine).join(',\n')}\n}\n`,
@@ -93,6 +109,7 @@ export const GENERATED: Readonly<Record<string, string | Readonly<Record<string,
   'clients/python/concordat_client/state/failure_catalogue.py': {
     catalogue: ['FAILURE_MESSAGES = {', ...pythonCatalogue, '}'].join('\n'),
   },
+  'clients/python/concordat_client/protocol_version.py': { features: pythonProtocols.join('\n') },
   'docs/api.md': { calls: callTables() },
   'docs/specification/interfaces.md': { calls: specified.map(fieldsOf).join('\n\n') },
 };

@@ -11,15 +11,14 @@ import {
   type ActionCall,
   effectiveCost,
   equalTickets,
-  hasEqualSearch,
   hasRun,
   isUnstarted,
   isUnused,
   latestTickets,
   newestFirst,
-  SEARCH_PROTOCOL,
   withdraw,
 } from '@concordat/client/internal';
+import { supports } from '@concordat/protocol';
 import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { pagesOf, sha256 } from '@concordat/tooling';
 import { lastTurn, type Turn } from '../key-series';
@@ -51,8 +50,6 @@ export async function openTicketOf(
   }
   return undefined;
 }
-
-const LARGE_ARGUMENTS_PROTOCOL = 3;
 
 const PURPOSE = "a coding agent's call of a tool";
 
@@ -165,9 +162,11 @@ export class TicketSeries {
         .map(({ key }) => Number(key.slice(prefix.length)));
       return lastTurn((turn) => tickets.find(terms.kind, `${prefix}${turn}`, options), Math.max(0, ...turns));
     };
-    const own = tickets.loopParts.firstProtocol < SEARCH_PROTOCOL ? await this.clientsPrefix(options) : shared;
+    const own = supports(tickets.loopParts.firstProtocol, 'callerlessKeys')
+      ? shared
+      : await this.clientsPrefix(options);
     const ownLast = await lastWith(own);
-    const prefix = hasEqualSearch(tickets) ? shared : own;
+    const prefix = supports(tickets.loopParts.protocol(), 'callerlessKeys') ? shared : own;
     const last = prefix === own ? ownLast : await lastWith(prefix);
     const known = newestFirst([...listed, ...[ownLast, last].flatMap(({ ticket }) => ticket ?? [])]);
     return { prefix, ticket: (terms.repeat === true ? undefined : known.find(hasRun)) ?? known[0], last };
@@ -177,9 +176,13 @@ export class TicketSeries {
   private async recentTickets(options: CallOptions): Promise<readonly Ticket[]> {
     const { tickets, terms, actions } = this;
     // A large input may have a ticket of protocol 2, with a preview in place of the arguments.
-    const mayHavePreview = actions.preview !== undefined && tickets.loopParts.firstProtocol < LARGE_ARGUMENTS_PROTOCOL;
-    const latest = hasEqualSearch(tickets) && !mayHavePreview ? [] : await latestTickets(tickets, terms.kind, options);
-    if (!hasEqualSearch(tickets)) return latest;
+    const mayHavePreview =
+      actions.preview !== undefined && !supports(tickets.loopParts.firstProtocol, 'largeArguments');
+    const latest =
+      supports(tickets.loopParts.protocol(), 'equalSearch') && !mayHavePreview
+        ? []
+        : await latestTickets(tickets, terms.kind, options);
+    if (!supports(tickets.loopParts.protocol(), 'equalSearch')) return latest;
     const call: ActionCall = { request: { ...actions.whole, key: '' }, keyedBy: 'default' };
     return [...latest, ...(await equalTickets(tickets, call, options))];
   }

@@ -3,15 +3,13 @@ import { type CallOptions, StateError, type SwarmTickets, type Ticket } from '@c
 import {
   type ActionCall,
   equalTickets,
-  hasEqualSearch,
   hasRun,
   isUnused,
   lastBegunId,
   latestTickets,
   newestFirst,
-  SEARCH_PROTOCOL,
 } from '@concordat/client/internal';
-import { getOrInsert } from '@concordat/protocol';
+import { getOrInsert, supports } from '@concordat/protocol';
 import { type CallIdentity } from './call-identity';
 import { type CallRecords, recordIn } from './call-records';
 import { Deliveries } from './deliveries';
@@ -40,7 +38,7 @@ export class CallHistory {
   ) {
     this.store = records.store;
     this.deliveries = new Deliveries(records, identity, (key) => this.lastBegun(key));
-    this.hasCallersKeys = tickets.loopParts.firstProtocol < SEARCH_PROTOCOL;
+    this.hasCallersKeys = !supports(tickets.loopParts.firstProtocol, 'callerlessKeys');
   }
 
   /** Returns the call's record, which names its ticket key. Creates the record if the store has none. */
@@ -69,7 +67,7 @@ export class CallHistory {
       checkEarlier: async (runs) => {
         for (const run of runs) if (await this.deliveries.isInDoubt(run, run === runs[0])) throw new EqualRunError(run);
       },
-      checksRunsBefore: SEARCH_PROTOCOL,
+      checksRunsBefore: 'callerlessKeys',
     };
   }
 
@@ -87,7 +85,7 @@ export class CallHistory {
     const find = (key: string): Promise<Ticket | null> => getOrInsert(reads, key, () => this.find(key));
     const keys = await this.deliveries.runKeys();
     const noted = (await Promise.all(keys.map(find))).filter((ticket) => ticket !== null);
-    if (!hasEqualSearch(this.tickets)) return { tickets: noted };
+    if (!supports(this.tickets.loopParts.protocol(), 'equalSearch')) return { tickets: noted };
     const series = await readSeries(
       (turn) => find(sharedKey(this.identity.actionName, turn)),
       turnIn(keys[0] ?? '') ?? 0,

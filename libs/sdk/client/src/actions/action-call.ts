@@ -1,3 +1,4 @@
+import type { ProtocolFeature } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import type { CallOptions } from '../state/types';
 import type { TicketStore } from '../tickets/ticket-store';
@@ -38,9 +39,9 @@ export interface ActionCall {
   readonly checkEarlier?: ((runs: readonly Ticket[]) => unknown) | undefined;
   /**
    * Members find a finished run only by its exact arguments. If `checkEarlier` needs similar runs from before this
-   * protocol, the call also lists the kind's latest tickets in a swarm that may have such runs.
+   * feature, the call also lists the kind's latest tickets in a swarm that may have such runs.
    */
-  readonly checksRunsBefore?: number | undefined;
+  readonly checksRunsBefore?: ProtocolFeature | undefined;
   /** If false, a ticket that lapsed or had no effect ends the call with `WRONG_STATE`, unless `request.again` names it. */
   readonly asksAgain?: boolean | undefined;
   /** If true, the action may run again once the swarm has forgotten its key. */

@@ -1,3 +1,4 @@
+import { supports } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import type { CallOptions } from '../state/types';
 import { actionDigest } from '../tickets/action-digest';
@@ -5,7 +6,6 @@ import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { EqualTickets, TicketAction } from '../tickets/types';
 import type { ActionCall } from './action-call';
 import { equalAmong, latestTickets, listCandidates } from './listed-tickets';
-import { hasEqualSearch } from './loop-client';
 import { readShared } from './shared-reads';
 import { newestFirst } from './ticket-states';
 import { acceptedPointers } from './tolerance';
@@ -31,13 +31,14 @@ async function searchOrList(
   options: CallOptions,
   own?: Ticket,
 ): Promise<readonly Ticket[]> {
-  if (!hasEqualSearch(tickets)) {
+  if (!supports(tickets.loopParts.protocol(), 'equalSearch')) {
     const listed = await listCandidates(tickets, call, options, own === undefined);
     // The responses name the current protocol, so the first call after an upgrade does not rely on lists.
-    if (!hasEqualSearch(tickets)) return equalAmong(listed, tickets, call, options);
+    if (!supports(tickets.loopParts.protocol(), 'equalSearch')) return equalAmong(listed, tickets, call, options);
   }
   const { tickets: found, indexed } = await search(tickets, call, options, own);
-  const hasOlderRuns = !indexed || tickets.loopParts.firstProtocol < (call.checksRunsBefore ?? 0);
+  const feature = call.checksRunsBefore;
+  const hasOlderRuns = !indexed || (feature !== undefined && !supports(tickets.loopParts.firstProtocol, feature));
   if (own !== undefined || call.keyedBy === 'user' || !hasOlderRuns) return found;
   const latest = await latestTickets(tickets, call.request.kind, options);
   return [...found, ...(await equalAmong(latest, tickets, call, options))];
@@ -54,7 +55,10 @@ async function equalDespiteKey(
   const key = defaultKey(request);
   const found = own === undefined ? await searchOrList(tickets, call, options) : [];
   // The result of a search shows the default key's ticket, unless that is partial.
-  const showsKeys = own === undefined && hasEqualSearch(tickets) && found.every((each) => each.partial === undefined);
+  const showsKeys =
+    own === undefined &&
+    supports(tickets.loopParts.protocol(), 'equalSearch') &&
+    found.every((each) => each.partial === undefined);
   const byDefault = showsKeys ? null : await tickets.find(request.kind, key, { ...options, action: request });
   return [
     ...found.filter((each) => each.state === 'unsure' || each.key === key),

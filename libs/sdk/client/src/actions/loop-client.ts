@@ -21,14 +21,6 @@ export interface LoopParts {
   readonly protocol: () => number;
 }
 
-/** The first protocol that a client of version 0.3.0 cannot use. */
-export const AFTER_0_3_0 = 4;
-/** The first protocol whose members search for equal actions, and return partial tickets. */
-export const SEARCH_PROTOCOL = 5;
-
-export const hasEqualSearch = ({ loopParts }: Pick<LoopClient, 'loopParts'>): boolean =>
-  loopParts.protocol() >= SEARCH_PROTOCOL;
-
 /** What the approval loop needs of `SwarmTickets`, which itself uses the loop. */
 export interface LoopClient {
   readonly id: string | undefined;

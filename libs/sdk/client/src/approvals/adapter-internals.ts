@@ -1,5 +1,5 @@
+import { supports } from '@concordat/protocol';
 import { callerIdOf } from '@concordat/shared-state';
-import { AFTER_0_3_0, hasEqualSearch, SEARCH_PROTOCOL } from '../actions/loop-client';
 import { listShared } from '../actions/shared-reads';
 import { hasRun, isUnfinished, isUnstarted, isUnused } from '../actions/ticket-states';
 import { checkOptions } from '../options/check-options';
@@ -12,7 +12,7 @@ import { notifyOnce } from './recent-calls';
 /** What the adapters need besides the public API. They are separate bundles, and read it from `requireApproval`. */
 export const ADAPTER_INTERNALS = {
   ...{ callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused },
-  ...{ AFTER_0_3_0, hasEqualSearch, listShared, SEARCH_PROTOCOL },
+  ...{ listShared, supports },
   ...{ callingPath, checkOptions, notifyOnce, withApprovalSwarm },
   ...{ completed, itemsOr, resultJson },
 };

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { isRecord } from '@concordat/protocol';
 import type { ActionCall } from '../actions/action-call';
 import { defaultKey } from '../actions/equal-tickets';
-import { AFTER_0_3_0 } from '../actions/loop-client';
 import { invalid } from '../state/state-error';
 import { argumentsText } from '../tickets/action-digest';
 import { checkIntended, checkNotRunByAccident } from './accidental-arguments';
@@ -47,5 +46,5 @@ export function describeCall<Arguments extends unknown[]>(
   const call: ActionCall = { request, keyedBy, tolerance: { byPosition: true }, reuse: options.reuse };
   if (keyedBy !== 'default' || readsSecond) return { call, copy };
   const checkEarlier: ActionCall['checkEarlier'] = (runs) => checkNotRunByAccident(fn, runs);
-  return { call: { ...call, checkEarlier, checksRunsBefore: AFTER_0_3_0 }, copy };
+  return { call: { ...call, checkEarlier, checksRunsBefore: 'arrayCallChecks' }, copy };
 }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { clientIdOf, readKeyFile, userKeyFile } from '@concordat/crypto';
-import { DAY_MS, genesisFromJson, type SignatureScheme } from '@concordat/protocol';
+import { DAY_MS, genesisFromJson, supports, type SignatureScheme } from '@concordat/protocol';
 import type { CommandOf } from '../actions/action-call';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
@@ -11,7 +11,6 @@ import type { LocalSwarm } from '../contexts/local-swarm';
 import { ensureDefaultKey } from './default-files';
 
 const LIFE_DAYS = 7;
-const SHRINKING_PROTOCOL = 5;
 
 const schemeOf = (genesis: unknown): SignatureScheme => genesisFromJson(genesis).table.signatureScheme;
 
@@ -53,7 +52,7 @@ export async function ensureLocalPolicy(
   ensureDefaultKey(approverFile, scheme, remedy);
   const approvers = [{ id: clientIdOf(readKeyFile(approverFile)), name: 'user' }];
   const parties = { requesters: [tickets.id], executors: [tickets.id], approvers };
-  const shrinking = tickets.loopParts.protocol() >= SHRINKING_PROTOCOL && { shrink_early: true };
+  const shrinking = supports(tickets.loopParts.protocol(), 'keyRecords') && { shrink_early: true };
   const operator = await connect({ servers, genesis, keyFile });
   try {
     await operator.tickets.setPolicy(

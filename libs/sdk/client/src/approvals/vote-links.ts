@@ -1,3 +1,4 @@
+import { supports } from '@concordat/protocol';
 import {
   type AdmittedClient,
   type Approver,
@@ -45,7 +46,6 @@ interface LinkOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
 
 /** A message is useful without its best link, so it does not wait long for a read. */
 const LOOKUP_MS = 3_000;
-const PASSKEY_PROTOCOL = 4;
 
 async function awaitedKeys(
   tickets: SwarmTickets,
@@ -100,7 +100,7 @@ export async function voteLinks(
   try {
     // A client without a genesis reports protocol 0. It learns of an older protocol from the refusal below.
     const protocol = tickets.loopParts.protocol();
-    if (protocol > 0 && protocol < PASSKEY_PROTOCOL) return liveOnly;
+    if (protocol > 0 && !supports(protocol, 'passkeys')) return liveOnly;
     const cacheKey = JSON.stringify([ticket.kind, ticket.policy, ticket.policy_version, ticket.waiting_for]);
     const lookup = cache?.get(cacheKey) ?? awaitedKeys(tickets, clients, ticket, { signal, timeoutMs });
     cache?.set(cacheKey, lookup);

@@ -1,4 +1,3 @@
-import { hasKeyRecords } from '@concordat/protocol';
 import { callLimitsOf, type Channel, order, type Outcome } from '../state/channel';
 import { type CallLimits, leftMs } from '../state/members';
 import { checkProtocol } from '../state/protocol-check';
@@ -9,7 +8,7 @@ import { pause, PAUSE_MS } from '../swarm/waiting';
 import type { TicketParts } from '../tickets/ticket-parts';
 import { warn } from '../warn';
 
-const IDEMPOTENCY_KEYS = { isIn: hasKeyRecords, requirement: 'idempotency keys require protocol 5' };
+const IDEMPOTENCY_KEYS = { feature: 'idempotencyKeys', text: 'idempotency keys require' } as const;
 const ATTEMPT_MS_MIN = 1000;
 const warned = new WeakSet<Channel>();
 

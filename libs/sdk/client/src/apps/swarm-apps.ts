@@ -1,4 +1,4 @@
-import { hasAdmittedClients, hasAppRepairs, hasSandboxVersions, utf8Length } from '@concordat/protocol';
+import { utf8Length } from '@concordat/protocol';
 import {
   APP_BOUNDS,
   type AppDetails,
@@ -8,17 +8,17 @@ import {
 } from '@concordat/shared-state';
 import { checkOptions } from '../options/check-options';
 import { callOptionsOf, order, type Outcome } from '../state/channel';
-import { checkProtocol, type RequestParts } from '../state/protocol-check';
+import { checkProtocol, type RequestParts, type Requirement } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
 import type { DeployOptions } from './types';
 
-export const APPLICATIONS = { isIn: hasAdmittedClients, requirement: 'applications require protocol 4' };
-const APP_REPAIRS = {
-  isIn: hasAppRepairs,
-  requirement: 'rolling back, pausing and restoring an application require protocol 5',
+export const APPLICATIONS: Requirement = { feature: 'applications', text: 'applications require' };
+const APP_REPAIRS: Requirement = {
+  feature: 'appRepairs',
+  text: 'rolling back, pausing and restoring an application require',
 };
-const SANDBOX_VERSIONS = { isIn: hasSandboxVersions, requirement: 'the option `sandbox` requires protocol 5' };
-const LARGE_CODE = { isIn: hasSandboxVersions, requirement: 'more than 128 KiB of code requires protocol 5' };
+const SANDBOX_VERSIONS: Requirement = { feature: 'sandboxVersions', text: 'the option `sandbox` requires' };
+const LARGE_CODE: Requirement = { feature: 'largeCode', text: 'more than 128 KiB of code requires' };
 
 /** Executes an operation on applications, if the swarm's protocol has them. */
 export async function orderOnApps<Op extends StateOperationName>(

@@ -1,4 +1,4 @@
-import { DAY_MS, hasOperatorThreshold, type NamedKey } from '@concordat/protocol';
+import { DAY_MS, type NamedKey } from '@concordat/protocol';
 import {
   type AppliedChange,
   CHANGE_BOUNDS,
@@ -163,7 +163,7 @@ export class SwarmChanges {
   }
 
   private checkProtocol(options: CallOptions): Promise<void> {
-    const requirement = 'changes by several operators require protocol 3';
-    return checkProtocol(this.parts, { isIn: hasOperatorThreshold, requirement }, options);
+    const text = 'changes by several operators require';
+    return checkProtocol(this.parts, { feature: 'pendingChanges', text }, options);
   }
 }

@@ -1,4 +1,4 @@
-import { hasKeyReplacement } from '@concordat/protocol';
+import { supports } from '@concordat/protocol';
 import { type AtRevision, isUnorderedRead, type StateOperation } from '@concordat/shared-state';
 import type { Outcome } from '../state/channel';
 import type { CallLimits } from '../state/members';
@@ -45,7 +45,7 @@ export class KeyCheck {
   }
 
   private get canReplace(): boolean {
-    return hasKeyReplacement(this.parts.proofs.epochs.newest.table);
+    return supports(this.parts.proofs.epochs.newest.table, 'keyReplacement');
   }
 
   private async executeChecked(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {

@@ -1,11 +1,4 @@
-import {
-  type EpochTable,
-  hasAdmittedClients,
-  hasKeyReplacement,
-  protocolOf,
-  swarmId,
-  toBase64Url,
-} from '@concordat/protocol';
+import { swarmId, toBase64Url } from '@concordat/protocol';
 import {
   type AccessRules,
   type AdmitClient,
@@ -20,17 +13,17 @@ import {
 } from '@concordat/shared-state';
 import { checkOptions } from '../options/check-options';
 import { callOptionsOf, order, type Outcome } from '../state/channel';
-import { checkProtocol } from '../state/protocol-check';
+import { checkProtocol, type Requirement } from '../state/protocol-check';
 import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
 
-const FEATURE = { isIn: hasAdmittedClients, requirement: 'admitted clients and quotas require protocol 4' };
-const OWNERSHIP = {
-  isIn: (table: EpochTable): boolean => protocolOf(table) >= 5,
-  requirement: 'ownership by party requires protocol 5',
+const FEATURE: Requirement = { feature: 'admittedClients', text: 'admitted clients and quotas require' };
+const OWNERSHIP: Requirement = { feature: 'ownershipByParty', text: 'ownership by party requires' };
+const INVITATIONS: Requirement = {
+  feature: 'withdrawableInvitations',
+  text: 'invitations that can be withdrawn require',
 };
-const INVITATIONS = { ...OWNERSHIP, requirement: 'invitations that can be withdrawn require protocol 5' };
-const REPLACEMENT = { isIn: hasKeyReplacement, requirement: 'replaced keys require protocol 5' };
+const REPLACEMENT: Requirement = { feature: 'keyReplacement', text: 'replaced keys require' };
 
 /** A client's new public key, and that key's signature over the swarm and the client's id. Both are in base64url. */
 export interface NewClientKey {

@@ -10,7 +10,7 @@ import type { ToolCall } from './tool-call';
 import type { ToolIdentity } from './tool-identity';
 
 const { callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused } = internals;
-const { AFTER_0_3_0, hasEqualSearch, listShared, SEARCH_PROTOCOL } = internals;
+const { listShared, supports } = internals;
 
 /** A tool call in the terms of the approval loop. */
 export interface ToolAction extends Pick<ActionCall, 'keyedBy' | 'caller' | 'tolerance'> {
@@ -124,7 +124,7 @@ export class CallLookup {
 
   /** Version 0.3.0 derived the key from the generated values too, so only a search of the latest tickets finds it. */
   private async findUnmarked(generated: GeneratedValues): Promise<Found | undefined> {
-    if (this.tickets.loopParts.firstProtocol >= AFTER_0_3_0) return undefined;
+    if (supports(this.tickets.loopParts.firstProtocol, 'stableToolKeys')) return undefined;
     const { tickets } = await this.tickets.list({ kind: this.tool.options.kind }, this.limits);
     const paths = defaultPaths(generated);
     const same = tickets.filter(
@@ -166,7 +166,7 @@ export class CallLookup {
       ...suffixes.map((suffix) => this.ticketOf(`${key}/${suffix}`)),
     ]);
     // From protocol 5 on, a conversation has one key for all versions of a tool, so that no list has to find it.
-    const keySuffix = hasEqualSearch(this.tickets) ? prefix + ANY_TOOL : id;
+    const keySuffix = supports(this.tickets.loopParts.protocol(), 'conversationKeys') ? prefix + ANY_TOOL : id;
     const caller = { ...this.callerWith(id), keySuffix };
     // A tool with the option `kind` may use the ticket of any tool of that name.
     const idFor = (ticket: Ticket): string => (this.toolDigest === undefined ? (callerIdOf(ticket) ?? id) : id);
@@ -175,7 +175,9 @@ export class CallLookup {
     if (first === null) return { key, caller, ticket: null };
     const firstId = callerIdOf(first);
     if (firstId === undefined ? caller.ownsUnmarked : firstId === id) return { key, caller, ticket: first };
-    const others = this.tickets.loopParts.firstProtocol < SEARCH_PROTOCOL ? await this.ticketsOfKey(key) : [first];
+    const others = supports(this.tickets.loopParts.firstProtocol, 'conversationKeys')
+      ? [first]
+      : await this.ticketsOfKey(key);
     const ticket = others.find((each) => callerIdOf(each)?.startsWith(prefix));
     // The same call has reached another tool of this name, or another version of this tool.
     if (ticket) return { key: ticket.key, ticket, caller: { ...caller, id: idFor(ticket), others: 'blocked' } };
@@ -227,7 +229,7 @@ export class CallLookup {
 
   /** Returns a run of the call's input that is for this call in any conversation, or of which that cannot be excluded. */
   private async possibleRun(key: string): Promise<Ticket | undefined> {
-    if (!hasEqualSearch(this.tickets)) return undefined;
+    if (!supports(this.tickets.loopParts.protocol(), 'equalSearch')) return undefined;
     const { kind, resource } = this.tool.options;
     const { input = null } = this.call;
     const action = { kind, resource: valueOf(resource, input), arguments: input };

@@ -33,7 +33,7 @@ export function checkHead(
   const { logger } = parseLogName(head.value.log);
   const listing = epochs.all.find(({ table }) => listedAppointment(table, head.key, ANY_TIME)?.node_id === logger);
   const { table } = listing ?? epochs.newest;
-  const basis = { ...table, isProtocol3: true, hash, swarmId: swarmId(hash, genesis), verify };
+  const basis = { ...table, hasRestoredLogs: true, hash, swarmId: swarmId(hash, genesis), verify };
   const error = validateHead(head, appointment, basis, ANY_TIME);
   must(error === undefined, `head: ${error ?? ''}`);
 }

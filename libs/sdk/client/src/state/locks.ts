@@ -1,4 +1,4 @@
-import { getOrInsert, hasLockRequest } from '@concordat/protocol';
+import { getOrInsert, supports } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { SendWindow } from '../swarm/send-window';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
@@ -112,7 +112,7 @@ export class Locks {
     // The wait for a turn has no timeout. A call that must wait therefore gets a lease first, which fails in an outage.
     if ((this.joining.get(name)?.calls ?? 0) >= JOINING.requestsMax) return false;
     const table = this.channel.members.committee?.().table;
-    return table === undefined ? performance.now() >= this.unsupportedUntilMs : hasLockRequest(table);
+    return table === undefined ? performance.now() >= this.unsupportedUntilMs : supports(table, 'lockRequest');
   }
 
   /**

@@ -1,14 +1,14 @@
-import { type EpochTable, protocolOf } from '@concordat/protocol';
+import { FIRST_PROTOCOL, protocolOf, supports, type ProtocolFeature } from '@concordat/protocol';
 import type { Proofs } from '../swarm/proofs';
 import { callLimitsOf, type Channel, order } from './channel';
 import { StateError } from './state-error';
 import type { CallOptions } from './types';
 
-/** A feature that older protocols lack. */
-interface Feature {
-  readonly isIn: (table: EpochTable) => boolean;
-  /** The beginning of the error message, which names the feature and its protocol. */
-  readonly requirement: string;
+/** A feature that a call needs. */
+export interface Requirement {
+  readonly feature: ProtocolFeature;
+  /** The error message up to the word "protocol", such as "applications require". */
+  readonly text: string;
 }
 
 /** The parts of a client that execute a request. `checks` is absent if the client has no genesis. */
@@ -20,18 +20,18 @@ export interface RequestParts {
 /** Rejects with CHANGE_REFUSED if the swarm's protocol lacks a feature. Without a genesis, the member checks instead. */
 export async function checkProtocol(
   { channel, checks }: RequestParts,
-  { isIn, requirement }: Feature,
+  { feature, text }: Requirement,
   options: CallOptions,
 ): Promise<void> {
-  if (checks === undefined || isIn(checks.proofs.epochs.newest.table)) return;
+  if (checks === undefined || supports(checks.proofs.epochs.newest.table, feature)) return;
   await channel.confirmEpoch?.(callLimitsOf(options));
   const { table } = checks.proofs.epochs.newest;
-  if (isIn(table)) return;
+  if (supports(table, feature)) return;
   // The confirmation may be older than an upgrade. The response to a read names the current epoch.
   await order(channel, { op: 'get', key: '~epoch' }, options);
-  if (isIn(checks.proofs.epochs.newest.table)) return;
+  if (supports(checks.proofs.epochs.newest.table, feature)) return;
   throw new StateError(
     'CHANGE_REFUSED',
-    `${requirement}, but this swarm uses protocol ${protocolOf(table)}: see \`concordat member upgrade\``,
+    `${text} protocol ${FIRST_PROTOCOL[feature]}, but this swarm uses protocol ${protocolOf(table)}: see \`concordat member upgrade\``,
   );
 }

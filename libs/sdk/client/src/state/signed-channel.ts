@@ -1,13 +1,11 @@
 import type { ClientSigner } from '@concordat/crypto';
 import {
   clientId,
+  supports,
   type Delegation,
   type Digest,
   type Envelope,
   equalBytes,
-  hasAdmittedClients,
-  hasKeepAlive,
-  hasSharedState,
   merged,
   type Millis,
   type Request,
@@ -243,7 +241,7 @@ export class SignedChannel implements Channel {
     if (!this.confirmer.isPrepared) await this.confirmer.prepare(limits);
     checkSize(value, stateBytesMaxOf(this.parts.proofs.epochs.newest.table));
     // A new client learns of a protocol upgrade only in `prepare`, so callers set `unordered` in every protocol.
-    if ('unordered' in request && !hasKeepAlive(this.parts.proofs.epochs.newest.table)) {
+    if ('unordered' in request && !supports(this.parts.proofs.epochs.newest.table, 'keepAlives')) {
       const { unordered: _, ...ordered } = request;
       value = encodeStateRequest(ordered);
     }
@@ -251,7 +249,7 @@ export class SignedChannel implements Channel {
     if (isReading) reads.add(value);
     // The swarm's protocol may be too old for the shared state. Test this with a read first, because the client cannot
     // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
-    else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.order(SMALLEST_READ, limits);
+    else if (!supports(this.parts.proofs.epochs.newest.table, 'sharedState')) await this.order(SMALLEST_READ, limits);
     let isAlone = operation.op !== 'put' && limits.startMs - this.diskFullAtMs < ALONE_AFTER_DISK_FULL_MS;
     const place = this.appWindows.placeOf(operation, limits);
     for (let terms: SubmitOptions = merged(limits, { wait: true }); ;) {
@@ -302,8 +300,8 @@ export class SignedChannel implements Channel {
     const { link, proofs } = this.parts;
     if (link.provenClient === undefined) return undefined;
     // The swarm may have been upgraded since its genesis.
-    if (!hasAdmittedClients(proofs.epochs.newest.table)) await this.confirmer.surveyed(limits);
-    return hasAdmittedClients(proofs.epochs.newest.table) ? link.provenClient : undefined;
+    if (!supports(proofs.epochs.newest.table, 'readPermissions')) await this.confirmer.surveyed(limits);
+    return supports(proofs.epochs.newest.table, 'readPermissions') ? link.provenClient : undefined;
   }
 
   async prove(key: string, atLeast: number, limits: CallLimits): Promise<KeyAnswer> {

@@ -2,9 +2,9 @@ import type { ClientSigner } from '@concordat/crypto';
 import {
   canCarryDelegation,
   clientId,
+  supports,
   type Delegation,
   delegationFieldBytes,
-  hasDelegatedProposals,
   type Request,
   signDelegation,
   swarmId,
@@ -72,7 +72,7 @@ export class SignedProposals {
   }
 
   private get hasDelegations(): boolean {
-    return hasDelegatedProposals(this.access.proofs.epochs.newest.table);
+    return supports(this.access.proofs.epochs.newest.table, 'delegatedProposals');
   }
 
   /** Adds a proposal while the newest known epoch has no delegations. The swarm may have been upgraded since. */

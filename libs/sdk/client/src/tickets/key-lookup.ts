@@ -1,4 +1,4 @@
-import { hasAdmittedClients } from '@concordat/protocol';
+import { supports } from '@concordat/protocol';
 import { keysOf, type Policy, unusableKeys } from '@concordat/shared-state';
 import { SwarmClients } from '../clients/swarm-clients';
 import type { CallOptions } from '../state/types';
@@ -24,7 +24,7 @@ export async function lookUpKeys(
   options: CallOptions,
 ): Promise<ApproverKeys> {
   const table = parts.checks?.proofs.epochs.newest.table;
-  if (policy === undefined || (table !== undefined && !hasAdmittedClients(table)))
+  if (policy === undefined || (table !== undefined && !supports(table, 'admittedClients')))
     return { unusable: [], canChange: false };
   const clients = new SwarmClients(parts);
   try {

@@ -1,4 +1,4 @@
-import { originId, portableHash, swarmId, protocolOf, utf8Length } from '@concordat/protocol';
+import { originId, portableHash, swarmId, protocolOf, utf8Length, type ProtocolFeature } from '@concordat/protocol';
 import {
   type Ask,
   type Halt,
@@ -218,7 +218,7 @@ export class SwarmTickets {
   async equal(subject: TicketAction | Ticket, options: EqualTicketsOptions = {}): Promise<EqualTickets> {
     checkOptions('tickets.equal', options);
     const question = { ...equalQuestion(subject), ignore: options.ignore, by_position: options.byPosition };
-    await this.requireProtocol(5, 'finding equal actions', options);
+    await this.requireProtocol('equalSearch', 'finding equal actions', options);
     // A ticket that ends between two pages can be on both.
     const byId = new Map<number, Ticket>();
     for (let before: number | undefined; ;) {
@@ -332,7 +332,7 @@ export class SwarmTickets {
     checkOptions('tickets.finish', options);
     const { outcome, cost, result, reason } = end;
     const early = end.early === true ? true : undefined;
-    if (early) await this.requireProtocol(5, 'settling a ticket early', options);
+    if (early) await this.requireProtocol('earlySettlement', 'settling a ticket early', options);
     const digest = result === undefined ? undefined : resultDigest(portableHash, result);
     return (
       await order(
@@ -382,9 +382,18 @@ export class SwarmTickets {
     checkOptions('tickets.setPolicy', options);
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
     if ((terms.remember_ms ?? terms.shrink_early) !== undefined)
-      await this.requireProtocol(5, 'a policy with remember_ms or shrink_early', options);
-    const feature = featureOfProtocol4(terms, condition !== undefined);
-    if (feature !== undefined) await this.requireProtocol(4, feature, options);
+      await this.requireProtocol('keyRecords', 'a policy with remember_ms or shrink_early', options);
+    if ((terms.cost_from ?? terms.tiers ?? terms.unit) !== undefined)
+      await this.requireProtocol('derivedCosts', 'a policy with cost_from, tiers or a unit', options);
+    // The terms are not validated yet.
+    if ([terms.approvers].flat().some((each) => each?.keys !== undefined))
+      await this.requireProtocol('approverKeys', 'an approver with other keys', options);
+    if (condition !== undefined)
+      await this.requireProtocol(
+        'conditionalPolicies',
+        'changing a policy without replacing concurrent changes',
+        options,
+      );
     return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))
       .policy;
   }
@@ -413,7 +422,7 @@ export class SwarmTickets {
    */
   async restartBudget(name: string, options: CallOptions = {}): Promise<TicketBudget> {
     checkOptions('tickets.restartBudget', options);
-    await this.requireProtocol(5, 'restarting a budget', options);
+    await this.requireProtocol('budgetRestarts', 'restarting a budget', options);
     return (await order(this.channel, { op: 'restart_budget', name }, options)).budget;
   }
 
@@ -459,15 +468,7 @@ export class SwarmTickets {
     return (await order(this.channel, { op: 'list_halts' }, options)).halts;
   }
 
-  private requireProtocol(protocol: number, feature: string, options: CallOptions): Promise<void> {
-    const requirement = `${feature} requires protocol ${protocol}`;
-    return checkProtocol(this.parts, { isIn: (table) => protocolOf(table) >= protocol, requirement }, options);
+  private requireProtocol(feature: ProtocolFeature, subject: string, options: CallOptions): Promise<void> {
+    return checkProtocol(this.parts, { feature, text: `${subject} requires` }, options);
   }
-}
-
-/** Names a feature that a change of a policy uses, and that older protocols lack. The terms are not validated yet. */
-function featureOfProtocol4(terms: PolicyTerms, isConditional: boolean): string | undefined {
-  if ((terms.cost_from ?? terms.tiers ?? terms.unit) !== undefined) return 'a policy with cost_from, tiers or a unit';
-  if ([terms.approvers].flat().some((each) => each?.keys !== undefined)) return 'an approver with other keys';
-  return isConditional ? 'changing a policy without replacing concurrent changes' : undefined;
 }

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 
 const ROOT = resolve(__dirname, '../../../../..');
 const BOUNDARY = '@nx/enforce-module-boundaries';
+const PROTOCOL = 'concordat/no-protocol-comparison';
 
 interface Verdict {
   readonly ruleId: string | null;
@@ -92,9 +93,29 @@ const rows = [
     text: importing(imported),
     breaks,
   })),
+  // These locations have different lists for `no-restricted-syntax`.
+  ...['libs/core/consensus', 'apps/cli', 'apps/memory-logger/src/memory-logger.ts', 'libs/testing/simulator'].map(
+    (from) => ({ from, text: 'export const isNew = protocol >= 5;\n', breaks: [PROTOCOL] }),
+  ),
+  ...[
+    'protocolOf(table) < 3',
+    '4 <= session.protocol()',
+    '(member?.protocol ?? 1) === 2',
+    "fields['protocol'] !== 1",
+    'parts.firstProtocol < SEARCH_PROTOCOL',
+    'form.protocolVersion > limits.OLDEST',
+    'recorded < FIRST_PROTOCOL.keyRecords',
+    '() => { switch (protocol) { case 2: return 1; default: return 0; } }',
+  ].map((code) => ({ from: 'libs/sdk/client', text: `export const value = ${code};\n`, breaks: [PROTOCOL] })),
+  ...[
+    "supports(protocol, 'keyRecords')",
+    'operation.protocol > member.protocol',
+    'protocol > 0 && protocol <= PROTOCOL_VERSION',
+    "url.protocol === 'https:'",
+  ].map((code) => ({ from: 'libs/sdk/client', text: `export const value = ${code};\n`, breaks: [] })),
 ];
 
-describe('lint rules for imports and globals', () => {
+describe('lint rules for imports, globals and protocols', () => {
   let verdicts: Verdict[][] = [];
 
   beforeAll(() => {

@@ -4,6 +4,7 @@ import {
   checkCommitCertificate,
   checkpointDigest,
   isAggregate,
+  supports,
   timeoutDigest,
   type AggregateSignature,
   type BlockHeader,
@@ -136,7 +137,7 @@ export class CertificatesChecker implements Checker {
     if (unanimous !== true) return this.wrongIn('commit', { view, sequence, digest }, signatures, []);
     const committee = this.history.epochs.at(sequence);
     const { members } = committee.table;
-    if (isAggregate(signatures) || members.some(({ protocol }) => protocol < 2)) return 'its epoch has no fast path';
+    if (isAggregate(signatures) || !supports(committee.table, 'fastPath')) return 'its epoch has no fast path';
     const leader = leaderOf(committee, view);
     const signed = new Map(signatures.map(({ sender, signature }) => [sender, signature]));
     const absent = members.findIndex(({ isolated }, place) => !isolated && !signed.has(place as MemberIndex));

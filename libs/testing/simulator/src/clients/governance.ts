@@ -1,4 +1,4 @@
-import { hasKeyRecords, PROTOCOL_VERSION, type MemberChange } from '@concordat/protocol';
+import { PROTOCOL_VERSION, supports, type MemberChange, type ProtocolFeature } from '@concordat/protocol';
 import { POOL, TICKET_BOUNDS, type OperatorChange, type StateOperation } from '@concordat/shared-state';
 import { asChange } from '../operators/proposals';
 import { nodeName } from '../world/epoch-history';
@@ -22,9 +22,9 @@ export function jobPolicy({ agents, cluster }: Stage): OperatorChange {
   });
 }
 
-/** Returns true once the swarm accepts the requests of protocol 5. */
-export const isUpgraded = ({ cluster }: Pick<Stage, 'cluster'>): boolean =>
-  hasKeyRecords(cluster.history.epochs.newest.table);
+/** Returns true once the swarm's protocol has a feature. */
+export const isUpgraded = ({ cluster }: Pick<Stage, 'cluster'>, feature: ProtocolFeature): boolean =>
+  supports(cluster.history.epochs.newest.table, feature);
 
 /** Returns the changes that raise all members to the newest protocol. */
 export const upgrades = ({ cluster }: Pick<Stage, 'cluster'>): Extract<MemberChange, { kind: 'upgrade' }>[] =>

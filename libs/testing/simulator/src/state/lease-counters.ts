@@ -1,5 +1,5 @@
 import { sharedStateModule } from '@concordat/modules';
-import { hasKeepAlive, OBSERVER, type View } from '@concordat/protocol';
+import { OBSERVER, supports, type View } from '@concordat/protocol';
 import { LeaseVoter, type Renewal, type StateOperation, type VoterInput } from '@concordat/shared-state';
 import type { Cluster } from '../world/cluster';
 import { nodeName } from '../world/epoch-history';
@@ -86,7 +86,11 @@ export class LeaseCounters {
     if (all.length === 0 || nowMs < (this.liesAgainAt.get(index) ?? 0)) return [];
     this.liesAgainAt.set(index, nowMs + LIAR_REPEAT_MS);
     return [
-      { op: 'expire', leases: [...all, ...all], ...(hasKeepAlive(committee.table) && { epoch: committee.epoch }) },
+      {
+        op: 'expire',
+        leases: [...all, ...all],
+        ...(supports(committee.table, 'keepAlives') && { epoch: committee.epoch }),
+      },
     ];
   }
 }

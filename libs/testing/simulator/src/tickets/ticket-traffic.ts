@@ -1,5 +1,5 @@
 import { sharedStateModule } from '@concordat/modules';
-import { clientId } from '@concordat/protocol';
+import { clientId, supports } from '@concordat/protocol';
 import { isFailure, type Ticket } from '@concordat/shared-state';
 import { SWARM } from '../checkers/locks';
 import { EffectsChecker } from '../checkers/ticket-effects';
@@ -75,7 +75,8 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
     const roles = { requesters: [both, party()], approvers, executors: [first, second], operator };
     const calls = new TicketCalls(cluster, random, signer, publicKeys);
     const spawn = (acting: Acting): void => void this.actors.add(acting);
-    const derivesCosts = cluster.options.protocol >= 4 && !cluster.options.admittedClients && seed % 4 === 3;
+    const derivesCosts =
+      supports(cluster.options.protocol, 'derivedCosts') && !cluster.options.admittedClients && seed % 4 === 3;
     const stage = (this.stage = { calls, random, roles, derivesCosts, reached: new Set<TicketEvent>(), spawn });
     const behindMs = random.pick([0, 0, 0, 2000]);
     this.counters = new TicketCounters(cluster, signer);
@@ -105,7 +106,7 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
       forEachTicket(stage, 'unsure', (ticket) => settleUnsure(stage, resource, ticket)),
     ];
     // Only a third of the schedules have large arguments, because they take longer to simulate.
-    const hasLargeArguments = cluster.options.protocol >= 3 && seed % 3 === 1;
+    const hasLargeArguments = supports(cluster.options.protocol, 'largeArguments') && seed % 3 === 1;
     spawn(this.begin(hasLargeArguments ? [requestLarge(stage, hash)] : []));
   }
 

@@ -1,3 +1,4 @@
+import { supports } from '@concordat/protocol';
 import { clientBasis, focusOptions } from '../clients/draws';
 import { operatorOptions } from '../operators/draws';
 import { Random } from '../random';
@@ -17,7 +18,11 @@ const mixedOptions: OptionsDraw = (random, asked, drawPlain) => {
     ...asked,
   };
   const drawn = (asked.operators === true ? operatorOptions : readOptions)(random, basis, drawPlain);
-  return { ...drawn, lockRequests: drawn.protocol >= 3 && random.chance(0.5), ...keepAliveOptions(random, drawn) };
+  return {
+    ...drawn,
+    lockRequests: supports(drawn.protocol, 'lockRequest') && random.chance(0.5),
+    ...keepAliveOptions(random, drawn),
+  };
 };
 
 /** Draws the options that suit the enabled workloads. `drawPlain` draws those of a schedule without a workload. */

@@ -1,4 +1,4 @@
-import type { EpochTable } from '@concordat/protocol';
+import { type EpochTable, supports } from '@concordat/protocol';
 import {
   DEFAULT_LIMITS,
   type AccessRules,
@@ -70,19 +70,18 @@ export class ClientModel {
   /** `table` is that of the current epoch. */
   constructor(public table: EpochTable) {
     this.rules = { closed: false, default_shares: this.isActive ? 'after_first_client' : 'off' };
-    const isLarge = this.hasKeyRecords;
-    this.limits = isLarge ? { ...DEFAULT_LIMITS, bytes: 2 ** 30 } : DEFAULT_LIMITS;
-    this.clientBytesPart = isLarge ? 2 / 3 : 1 / 4;
+    this.limits = supports(table, 'largeStateLimit') ? { ...DEFAULT_LIMITS, bytes: 2 ** 30 } : DEFAULT_LIMITS;
+    this.clientBytesPart = supports(table, 'largeQuotas') ? 2 / 3 : 1 / 4;
   }
 
   /** Whether the swarm's protocol has admitted clients. */
   get isActive(): boolean {
-    return this.table.members.every(({ protocol }) => protocol >= 4);
+    return supports(this.table, 'admittedClients');
   }
 
-  /** Whether the swarm's protocol remembers ticket keys, and can replace the keys of clients. */
+  /** Whether the swarm's protocol remembers ticket keys. */
   get hasKeyRecords(): boolean {
-    return this.table.members.every(({ protocol }) => protocol >= 5);
+    return supports(this.table, 'keyRecords');
   }
 
   get parties(): string[] {

@@ -1,4 +1,13 @@
-import { OUTCOMES, utf8Text, type Envelope, type EpochTable, type Hash, type Request } from '@concordat/protocol';
+import {
+  OUTCOMES,
+  supports,
+  utf8Text,
+  type Envelope,
+  type EpochTable,
+  type Hash,
+  type Request,
+  type ProtocolFeature,
+} from '@concordat/protocol';
 import { isFailure, type Result, type SharedState, type StateRequest } from '@concordat/shared-state';
 import type { ClientKeys } from '../../clients/client-keys';
 import { requestInChange, resultOfChange } from '../../operators/authority';
@@ -31,8 +40,12 @@ const NOBODY: Actor = {
 const BY_CHANGE: Actor = { ...NOBODY, isOperator: true, hasOperatorRights: true };
 const SELF_SIGNED: readonly string[] = ['approve_change', 'withdraw_change'];
 const READ = /^(get|list|find|equal|query|tick)(_|$)/;
-const OF_PROTOCOL_4 = /_clients?$|^set_(share|access)$/;
-const OF_PROTOCOL_5: readonly string[] = ['equal_tickets', 'replace_client_key'];
+/** The operations of the workload that older protocols lack. */
+const NEWER_OPERATIONS: readonly (readonly [RegExp, ProtocolFeature])[] = [
+  [/_clients?$|^set_(share|access)$/, 'admittedClients'],
+  [/^equal_tickets$/, 'equalSearch'],
+  [/^replace_client_key$/, 'keyReplacement'],
+];
 
 const parsed = (request: Pick<Request, 'category' | 'value'> | undefined): StateRequest | undefined =>
   request?.category === 'state' ? (JSON.parse(utf8Text(request.value)) as StateRequest) : undefined;
@@ -126,9 +139,7 @@ export class RequestChecker {
     const { model, findings } = this;
     const { request, status } = step;
     if (status === 'ENVELOPE_FULL') return false;
-    const isTooNew = model.isActive
-      ? !model.hasKeyRecords && OF_PROTOCOL_5.includes(request.op)
-      : OF_PROTOCOL_4.test(request.op) || OF_PROTOCOL_5.includes(request.op);
+    const isTooNew = NEWER_OPERATIONS.some(([ops, feature]) => !supports(model.table, feature) && ops.test(request.op));
     if (isTooNew) {
       findings.expect('client-access', 'the result before the upgrade', status, 'INVALID_FIELD');
       findings.reach('refused_before_upgrade');

@@ -53,7 +53,7 @@ export function* crossBorders(first: Stage, hash: Hash): Script {
   const { random, sender, parties } = first;
   for (let round = 0, stage = first; ; round++, stage = yield) {
     const isOn = round % (SETTING_ROUNDS.on + SETTING_ROUNDS.off) < SETTING_ROUNDS.on;
-    if (round >= UPGRADE_ROUND && !isUpgraded(stage)) stage.govern(upgrades(stage));
+    if (round >= UPGRADE_ROUND && !isUpgraded(stage, 'ownershipByParty')) stage.govern(upgrades(stage));
     else if (round >= UPGRADE_ROUND && isOn !== (stage.view.clients.rules.owners_by_party ?? false))
       stage.govern([asChange({ op: 'set_access', owners_by_party: isOn })]);
     for (const party of random.shuffled(parties))

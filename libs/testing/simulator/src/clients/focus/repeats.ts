@@ -66,7 +66,7 @@ export class Repeats {
       this.request(stage, round);
       if (round === upgradeRound + LARGE_DELAY_ROUNDS)
         for (const request of this.invoices.askLarge()) sender.asClient(stayer, [request]);
-      if (isUpgraded(stage)) this.presentTickets(stage);
+      if (isUpgraded(stage, 'keyRecords')) this.presentTickets(stage);
       this.execute(stage);
     }
   }
@@ -74,7 +74,7 @@ export class Repeats {
   /** Looks up keys and searches for actions without ordering, once the swarm can do that. */
   *read(reads: UnorderedReads): Acting {
     const { interactions } = this.parts;
-    while (!isUpgraded(this.parts)) yield;
+    while (!isUpgraded(this.parts, 'equalSearch')) yield;
     for (;;) {
       const asked = Array.from({ length: 4 }, () => this.invoices.read([...this.seen.values()]));
       for (const result of (yield* reads.read(asked)) ?? []) {
@@ -116,7 +116,7 @@ export class Repeats {
       executors: [this.executor.id],
       life_ms: 1500,
       keep_ms: random.pick(KEEP_MS),
-      ...(isUpgraded(stage) && newer),
+      ...(isUpgraded(stage, 'keyRecords') && newer),
     };
   }
 
@@ -126,7 +126,7 @@ export class Repeats {
     const [stayer, leaver, tight] = this.requesters;
     const earlier = [...this.seen.values()];
     const some = (): StateOperation[] => [
-      ...(isUpgraded(stage) ? [invoices.read(earlier), invoices.read(earlier)] : []),
+      ...(isUpgraded(stage, 'equalSearch') ? [invoices.read(earlier), invoices.read(earlier)] : []),
       invoices.ask(),
       earlier.length > 0 && random.chance(0.5) ? invoices.retry(random.pick(earlier)) : invoices.ask(),
     ];

@@ -153,6 +153,6 @@ export function* replaceKeys(first: Stage): Script {
   for (; stage.view.tickets.policies.get(APPROVED_JOB) === undefined; stage = yield)
     stage.govern(replacements.policies(stage).map(asChange));
   replacements.vote(stage);
-  for (; !isUpgraded(stage); stage = yield) stage.govern(upgrades(stage));
+  for (; !isUpgraded(stage, 'keyReplacement'); stage = yield) stage.govern(upgrades(stage));
   for (; ; stage = yield) replacements.round(stage);
 }

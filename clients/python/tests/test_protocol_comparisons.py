@@ -1,0 +1,73 @@
+"""Tests that only `protocol_version.py` compares a protocol with a number, as ESLint does for TypeScript."""
+
+from __future__ import annotations
+
+import ast
+import re
+import unittest
+from pathlib import Path
+
+PACKAGE = Path(__file__).parents[1] / "concordat_client"
+
+
+def name_of(node: ast.expr) -> str:
+    """Returns the last name of an operand, such as `protocol` for `(session.protocol or 0)` or `member["protocol"]`."""
+    if isinstance(node, ast.BoolOp):
+        return name_of(node.values[0])
+    if isinstance(node, ast.Call):
+        is_lookup = isinstance(node.func, ast.Attribute) and node.func.attr == "get" and node.args
+        return name_of(node.args[0] if is_lookup else node.func)
+    if isinstance(node, ast.Subscript):
+        return name_of(node.slice)
+    if isinstance(node, ast.Constant):
+        return str(node.value)
+    if isinstance(node, ast.Attribute):
+        return node.attr
+    return node.id if isinstance(node, ast.Name) else ""
+
+
+def is_fixed(node: ast.expr) -> bool:
+    """Returns whether an operand is a number or a constant, other than 0 (no protocol) and the newest protocol."""
+    if isinstance(node, (ast.Tuple, ast.List, ast.Set)):
+        return any(is_fixed(each) for each in node.elts)
+    return re.fullmatch(r"(?!PROTOCOL_VERSION$)[1-9A-Z][0-9A-Z_]*", name_of(node)) is not None
+
+
+def comparisons_in(source: str) -> list[str]:
+    found = []
+    for node in ast.walk(ast.parse(source)):
+        if not isinstance(node, ast.Compare):
+            continue
+        operands = [node.left, *node.comparators]
+        has_protocol = any(re.search(r"(^|_)protocol(_version|_of)?$", name_of(each)) for each in operands)
+        reads_table = any(ast.unparse(each).startswith("FIRST_PROTOCOL[") for each in operands)
+        if reads_table or (has_protocol and any(is_fixed(each) for each in operands)):
+            found.append(ast.unparse(node))
+    return found
+
+
+class ProtocolComparisons(unittest.TestCase):
+    def test_the_client_compares_no_protocol_with_a_number(self) -> None:
+        files = [path for path in PACKAGE.rglob("*.py") if path.name != "protocol_version.py"]
+        self.assertGreater(len(files), 100)
+        found = [f"{path.name}: {each}" for path in files for each in comparisons_in(path.read_text("utf-8"))]
+        self.assertEqual(found, [], "call supports(protocol, feature) instead")
+
+    def test_the_check_rejects_a_comparison_with_a_number_or_a_constant(self) -> None:
+        for source in (
+            "protocol >= 5",
+            "4 <= epochs.known.protocol",
+            "(session.protocol or 0) < 4",
+            "self._first_protocol >= DELEGATION_PROTOCOL",
+            "member['protocol'] == 2",
+            "member.get('protocol', 1) > limits.OLDEST",
+            "protocol in (2, 3)",
+            "recorded < FIRST_PROTOCOL['key_records']",
+        ):
+            with self.subTest(source):
+                self.assertEqual(len(comparisons_in(source)), 1)
+
+    def test_the_check_accepts_other_comparisons(self) -> None:
+        for source in ("known.protocol < other.protocol", "0 < protocol <= PROTOCOL_VERSION", "protocol is None"):
+            with self.subTest(source):
+                self.assertEqual(comparisons_in(source), [])
