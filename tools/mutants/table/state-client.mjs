@@ -32,7 +32,7 @@ export const STATE_CLIENT = [
   mutant(
     'client-signs-write-again',
     'A client signs a write under a new nonce only after an attested ENVELOPE_FULL.',
-    [SIGNED, 'result === null && !isReading', 'false'],
+    ['state/retry-decision', '!isRead(operation)', 'false'],
     [
       SIGNED,
       'retries a read whose result is missing from the signed response, but fails such a write with UNKNOWN_OUTCOME',

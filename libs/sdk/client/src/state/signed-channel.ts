@@ -34,7 +34,6 @@ import {
   type WatchQuestion,
   withoutUnsignedMessage,
 } from '@concordat/shared-state';
-import { RefusedRequest } from '../ask-members';
 import { approveRequest } from '../changes/approvals';
 import { KeyCheck } from '../clients/key-check';
 import { isOfNewestEpoch, type KeyProof, verifyKeyProof } from './key-proof';
@@ -42,7 +41,7 @@ import { Envelopes, type Nonces, noncesFrom, type Placed, type SubmitOptions } f
 import { EpochConfirmer, type OwnEnvelope } from '../swarm/epoch-confirmer';
 import { now } from '../swarm/moment';
 import { EpochSurvey } from '../swarm/epoch-survey';
-import { NotSentError, UnprovenError, UnreachableError } from '../swarm/errors';
+import { NotSentError, UnprovenError } from '../swarm/errors';
 import { call, type SwarmLink, UNVERIFIED, VERIFIED } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import { Submitter } from '../swarm/submitter';
@@ -54,10 +53,11 @@ import { isDiskFull } from '../swarm/write-outcome';
 import { hedged } from './hedged';
 import { KeepAliveSender } from './keep-alive-sender';
 import { leftMs, Members, type CallLimits } from './members';
-import { attemptMinMs, noTimeLeft, remainingLimits } from './next-attempt';
+import { attemptMinMs, remainingLimits } from './next-attempt';
 import { QuorumReader } from './quorum-reader';
 import { ReadQueue } from './read-queue';
-import { checkSize, invalid, stateErrorOf, unknownOutcome } from './state-error';
+import { decideRetry } from './retry-decision';
+import { checkSize, invalid } from './state-error';
 import type { KeyAnswer } from './types';
 
 /** The dependencies of a SignedChannel. `submitter` and `nonces` belong to the client's own key. */
@@ -117,12 +117,6 @@ const KEEP_ALIVE_SHARE = { alone: 1 / 4, total: 1 / 2 };
  * then cannot block the deletes that free space.
  */
 const ALONE_AFTER_DISK_FULL_MS = 60_000;
-
-/** Returns whether a member with a full disk accepts the request, and the request may be executed twice. */
-function mayRepeatAlone({ op }: StateOperation): boolean {
-  const { onFullDisk, repeat } = operationEntry(op);
-  return onFullDisk !== 'refuse' && repeat !== 'never';
-}
 
 /** Returns a request's entry in `parallel_calls`. It is 0 for a request that has not run, and so has no known cost. */
 function adviceIn({ outcome, index }: Placed<EnvelopeOutcome>): unknown {
@@ -245,8 +239,7 @@ export class SignedChannel implements Channel {
       const { unordered: _, ...ordered } = request;
       value = encodeStateRequest(ordered);
     }
-    const isReading = isRead(operation);
-    if (isReading) reads.add(value);
+    if (isRead(operation)) reads.add(value);
     // The swarm's protocol may be too old for the shared state. Test this with a read first, because the client cannot
     // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
     else if (!supports(this.parts.proofs.epochs.newest.table, 'sharedState')) await this.order(SMALLEST_READ, limits);
@@ -258,28 +251,22 @@ export class SignedChannel implements Channel {
       const sending = envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms, isAlone);
       if (place !== undefined) void sending.then(adviceIn, () => 0).then(place.leave);
       const { outcome, index } = await sending;
-      // A member with a full disk rejects a whole envelope if it contains one new write.
-      const hadNoSpace = 'doubt' in outcome && isDiskFull(outcome.doubt);
-      if (hadNoSpace) this.diskFullAtMs = performance.now();
-      if (hadNoSpace && !isAlone && mayRepeatAlone(operation)) {
-        isAlone = true;
-        continue;
-      }
       const result = 'results' in outcome ? (outcome.results[index] ?? null) : null;
       if (result !== null) lane.usedAtMs = terms.startMs;
       if (result !== null && !isFailure(result)) return result;
-      if (result?.error === 'THRESHOLD_REQUIRED')
-        return approveRequest(this, this.parts.trust, { operation, refusal: result }, limits);
-      if (result !== null && result.error !== 'ENVELOPE_FULL') throw stateErrorOf(result);
-      const doubt = 'doubt' in outcome ? outcome.doubt : new UnreachableError('members have no result for the request');
-      // Retry a write only if f + 1 members have signed that it was not executed. The retry has a new nonce, so the
-      // write could otherwise be executed twice.
-      if (result === null && !isReading) throw unknownOutcome(doubt);
-      const isForgotten = doubt instanceof RefusedRequest && doubt.code === 'NONCE_USED';
-      if ('doubt' in outcome && !isForgotten) throw doubt;
-      if (leftMs(limits) <= (isReading ? 0 : attemptMinMs(limits, performance.now() - terms.startMs)))
-        throw result === null ? doubt : noTimeLeft();
-      terms = { ...remainingLimits(limits), wait: true };
+      if ('doubt' in outcome && isDiskFull(outcome.doubt)) this.diskFullAtMs = performance.now();
+      const next = decideRetry({
+        operation,
+        outcome: 'doubt' in outcome ? outcome : { refusal: result },
+        wasAlone: isAlone,
+        leftMs: leftMs(limits),
+        writeMinMs: attemptMinMs(limits, performance.now() - terms.startMs),
+      });
+      if (next.step === 'fail') throw next.error;
+      if (next.step === 'ask-operators')
+        return approveRequest(this, this.parts.trust, { operation, refusal: next.refusal }, limits);
+      if (next.step === 'retry-alone') isAlone = true;
+      else terms = { ...remainingLimits(limits), wait: true };
     }
   }
 
@@ -380,7 +367,8 @@ export class SignedChannel implements Channel {
       this.members.withFailover(merged(terms, { race: VERIFIED }), async (options) => {
         const limits = callLimitsOf(options);
         openTries++;
-        const [question, once] = [{ envelope: toBase64Url(envelope.bytes) }, name === 'submit_state'];
+        const question = { envelope: toBase64Url(envelope.bytes) };
+        const once = name === 'submit_state';
         const response = await call(this.parts.link, name, question, merged(options, { once })).catch(
           (thrown: unknown) => {
             if (thrown instanceof NotSentError) openTries--;
