@@ -29,13 +29,15 @@ const isRevoked = ({ state }: AdmittedClient): boolean => state !== 'admitted';
 /** A key that this party takes over has the departed party's limits until the member executes the new admission. */
 const isLimited = (client: AdmittedClient, party: string): boolean => client.party === party && hasLimits(client);
 
-/** Returns the record of a client whose credentials must end. A member that lags says nothing about a new key's. */
+/** Returns the record of a client whose credentials must end. */
 function losingRecord(
   holders: Map<string, ClientRecord>,
   client: AdmittedClient,
   party: string,
 ): ClientRecord | undefined {
   const record = holders.get(client.id);
+  // A lagging member still reports the old key. That would look like another replacement, and end the new key's
+  // credentials. Ignore it.
   if (record === undefined || isBehind(client, record)) return undefined;
   return isRevoked(client) || isReplaced(client, record) || isLimited(client, party) ? record : undefined;
 }

@@ -31,6 +31,35 @@ const keyReused = (ticket: Ticket, text: string): StateError =>
 /**
  * Decides which ticket belongs to a call (docs/actions.md). A ticket is only ever replaced under its own key, so the
  * members ensure that concurrent calls, also those of earlier releases, cannot run the action twice.
+ *
+ * `find` chooses the key, and the first row that matches its ticket decides. `ticket-states.ts` defines "unused" and
+ * "rejected". A caller is a protected function, and a client is a signing key. The selection starts again after a
+ * withdrawal, after `requireEnded`, and if a concurrent call wins the request.
+ *
+ * | The key's ticket     | Condition                                                | Result         |
+ * | -------------------- | -------------------------------------------------------- | -------------- |
+ * | none                 | this call's last ticket was granted or had started       | UNKNOWN_TICKET |
+ * |                      | otherwise                                                | request        |
+ * | unused or rejected   | the option `again` names it                              | request        |
+ * |                      | `asksAgain` is false, and it is for another action       | KEY_REUSED     |
+ * |                      | `asksAgain` is false, and it is `lapsed` or `no_effect`  | WRONG_STATE    |
+ * | unused               | otherwise                                                | request        |
+ * | rejected             | `asksAgain`, and the action differs or the cost is lower | request        |
+ * |                      | it is another caller's, or partial                       | request        |
+ * |                      | approvers voted it down, and the user chose the key      | use            |
+ * |                      | it is another client's                                   | request        |
+ * |                      | otherwise                                                | use            |
+ * | any other state      | it is for another action                                 | KEY_REUSED     |
+ * |                      | it is partial, and `asked` or `granted`                  | KEY_REUSED     |
+ * | another caller's     | `others` is 'excluded'                                   | KEY_REUSED     |
+ * |                      | it is `started` or `unsure`                              | `requireEnded` |
+ * |                      | it is `asked`, and this call may withdraw it             | withdraw       |
+ * |                      | otherwise                                                | KEY_REUSED     |
+ * | `asked` or `granted` | it is another client's                                   | KEY_REUSED     |
+ * |                      | the call's cost is not higher                            | use            |
+ * |                      | this call may withdraw it                                | withdraw       |
+ * |                      | otherwise                                                | KEY_REUSED     |
+ * | running or has run   | always                                                   | use            |
  */
 export class TicketChoice {
   /** The ticket that was selected last. */
