@@ -155,20 +155,25 @@ function boundaryRule({ specs }) {
 const MEMBER_LAYERS = [
   ['config', 'clocks', 'load', 'worker', 'demo'],
   ['identity', 'disk'],
-  ['events', 'peers'],
-  ['telemetry'],
+  ['events', 'peers', 'telemetry'],
   ['requests', 'control'],
   ['swarm-key'],
   ['ballots', 'state'],
   ['member'],
   ['api'],
   ['live', 'access'],
-  ['approvers'],
+  ['approvers', 'wiring'],
   ['start'],
   ['testing'],
 ];
 
-const layerRule = (folders, below) => ({
+/** The gateway resolves the waiting callers, and a caller's response must not depend on a measurement. */
+const NO_GATEWAY = {
+  regex: '^@concordat/gateway$',
+  message: 'telemetry/ only measures: pass events to callers in member/host-events.ts.',
+};
+
+const layerRule = (folders, below, ...forbidden) => ({
   files: folders.map((folder) => `apps/consensus-node/src/${folder}/**/*.ts`),
   ignores: SPECS,
   rules: {
@@ -180,6 +185,7 @@ const layerRule = (folders, below) => ({
             regex: String.raw`^\.\./(?!(${below.join('|')})/)`,
             message: 'A directory may import only from lower layers: see MEMBER_LAYERS in eslint.config.mjs.',
           },
+          ...forbidden,
         ],
       },
     ],
@@ -340,6 +346,7 @@ export default defineConfig(
   },
   layerRule(['*'], []),
   MEMBER_LAYERS.map((folders, layer) => layerRule(folders, MEMBER_LAYERS.slice(0, layer).flat())),
+  layerRule(['telemetry'], ['config', 'clocks', 'identity'], NO_GATEWAY),
   {
     files: DETERMINISTIC,
     ignores: SPECS,

@@ -21,8 +21,10 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { AppModule } from './app.module';
 import { DecisionStream } from './live/decision-stream';
 import { LiveServer } from './live/live-server';
-import { ConsensusMember } from './member/consensus-member';
 import { configure } from './start/configure';
+import { SwarmKeys } from './swarm-key/swarm-keys';
+import { ConsensusMember } from './wiring/consensus-member';
+import { Recovery } from './wiring/recovery';
 
 const steps: string[] = [];
 
@@ -72,7 +74,7 @@ describe("a member's lifecycle", () => {
     writeFileSync(join(home, 'genesis.json'), JSON.stringify(genesis));
     steps.length = 0;
     record(DataFolder, 'open', 'open folder');
-    record(ConsensusMember, 'open', 'recover');
+    record(Recovery, 'read', 'recover');
     record(ConsensusMember.prototype, 'start', 'start member');
     record(LiveServer.prototype, 'listen', 'serve WebSockets');
     record(DecisionStream.prototype, 'start', 'start stream');
@@ -131,9 +133,17 @@ describe("a member's lifecycle", () => {
     }));
 
   it('closes the broker connection and the data directory if recovery fails', async () => {
-    jest.spyOn(ConsensusMember, 'open').mockRejectedValue(new Error('the vote log is damaged'));
+    jest.spyOn(Recovery, 'read').mockRejectedValue(new Error('the vote log is damaged'));
     await expect(start()).rejects.toThrow('the vote log is damaged');
     expectPhases('open folder', 'close bus', 'close folder');
+  });
+
+  it('closes the broker connection and the data directory if the replica cannot be created', async () => {
+    jest.spyOn(SwarmKeys.prototype, 'begin').mockImplementation(() => {
+      throw new Error('the first epoch cannot begin');
+    });
+    await expect(start()).rejects.toThrow('the first epoch cannot begin');
+    expectPhases('open folder', 'recover', 'close bus', 'close folder');
   });
 
   it('opens the data directory before connecting to the message broker, and closes the directory if the connection fails', () =>

@@ -26,7 +26,6 @@ import { memberHandlers } from './api/handlers';
 import { memberHttpOptions } from './api/http-options';
 import { askFor } from './api/page-ask';
 import { WAITING_CALLS_MAX } from './load/call-queue';
-import { ConsensusMember } from './member/consensus-member';
 import { explainUnready } from './member/unready';
 import { ClientAccess } from './start/client-access';
 import { type NodeConfig } from './start/configure';
@@ -34,10 +33,18 @@ import { DATA_FOLDER, DataFolderModule } from './start/data-folder.module';
 import { DecisionPublisher } from './start/decision-publisher';
 import { MemberDrain } from './start/member-drain';
 import { MemberRunner } from './start/member-runner';
-import { memberProvider, tracesProvider } from './start/member.providers';
+import { optionsProvider, recoveryProvider, tracesProvider } from './start/member.providers';
 import { NewConnections } from './start/new-connections';
 import { PeriodicChecks } from './start/periodic-checks';
 import { WebSockets } from './start/web-sockets';
+import { BackReferences } from './wiring/back-references';
+import { ConsensusMember } from './wiring/consensus-member';
+import { GatewayPart } from './wiring/gateway-part';
+import { KeysPart } from './wiring/keys-part';
+import { NetworkPart } from './wiring/network-part';
+import { ReplicaPart } from './wiring/replica-part';
+import { StatePart } from './wiring/state-part';
+import { TelemetryPart } from './wiring/telemetry-part';
 
 /** The parts of a consensus node. */
 @Module({
@@ -58,7 +65,18 @@ import { WebSockets } from './start/web-sockets';
   controllers: [apiController('member'), ...pageControllers(), approverController()],
   providers: [
     tracesProvider,
-    memberProvider,
+    optionsProvider,
+    recoveryProvider,
+    // The member. Each part injects only parts above it, and reaches later ones through BackReferences.
+    BackReferences,
+    TelemetryPart,
+    NetworkPart,
+    GatewayPart,
+    KeysPart,
+    StatePart,
+    ReplicaPart,
+    ConsensusMember,
+    // What the modules of libs/platform/service need from the member.
     {
       provide: HANDLERS,
       inject: [ConsensusMember, CONFIG],

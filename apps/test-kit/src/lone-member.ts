@@ -43,7 +43,7 @@ const NO_DISK: ReturnType<MemberPort['disk']['report']> = {
   daysLeft: Infinity,
 };
 
-/** The only member of a test swarm. It connects a member's production parts as ConsensusMember does. */
+/** The only member of a test swarm. It connects a member's production parts as the member's `wiring/` does. */
 export class LoneMember implements MemberPort {
   readonly nodeId;
   readonly swarmId;
@@ -124,13 +124,14 @@ export class LoneMember implements MemberPort {
       },
     });
     this.gateway = buildGateway({
-      ...{ identity, settings: SETTINGS, host: this.host, proposals, lookup, now },
+      ...{ identity, settings: SETTINGS, proposals, lookup, now },
+      host: () => this.host,
       endOfTurn: nextTurn,
       admits: this.control.admits,
       checkDisk: ignore,
       drawNonces: (count) => Promise.resolve((this.nextNonce += BigInt(count)) - BigInt(count)),
     });
-    const submit = createOrder({ gateway: () => this.gateway, proposals, monotonicMs: now, logger: { warn: ignore } });
+    const submit = createOrder({ gateway: this.gateway, proposals, monotonicMs: now, logger: { warn: ignore } });
     const order: OrderRequest = (...request) => {
       this.ownRequests++;
       return submit(...request);

@@ -18,8 +18,9 @@ export interface ControlParts {
   readonly identity: Omit<SwarmIdentity, 'keys'> & { readonly keys: Pick<SwarmIdentity['keys'], 'in'> };
   readonly settings: { readonly local: Pick<LocalSettings, 'CLIENT_RATE_MIN' | 'PROBATION_MS'> };
   readonly logger: Pick<MemberLogger, 'info'>;
+  readonly epochs: Epochs;
   /** The member, which may still be under construction. */
-  readonly member: { readonly epochs: Epochs; readonly committee: Committee; state(): ReplicaState };
+  readonly member: { readonly committee: Committee; state(): ReplicaState };
   readonly host: () => Pick<ReplicaHost, 'giveUp' | 'reconcile'>;
 }
 
@@ -33,7 +34,7 @@ export class Control {
   private readonly isolation: IsolationClock;
 
   constructor(private readonly parts: ControlParts) {
-    const { identity, settings, logger, member, host } = parts;
+    const { identity, settings, logger, epochs, member, host } = parts;
     const { swarmId, nodeId, keys, genesis } = identity;
     const suite = signatureSuite(genesis.table.signatureScheme);
     const verify = (key: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean =>
@@ -58,7 +59,7 @@ export class Control {
       timeoutJitter: this.timeoutJitter,
       approvals: new Approvals({
         swarmId,
-        epochs: member.epochs,
+        epochs,
         basis: { swarmId, hash: nativeHash, verify },
         committee,
         state: () => member.state(),

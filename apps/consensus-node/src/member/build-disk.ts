@@ -8,8 +8,10 @@ import { AgeClock } from '../disk/age-clock';
 import { DISK_REMEDY } from '../disk/disk-space';
 import { isEssential } from '../disk/essential-requests';
 import { MemberDisk } from '../disk/member-disk';
+import { type SwarmIdentity } from '../identity/read-swarm';
 import { type OrderRequest } from '../requests/order-request';
-import { type MemberOptions, type MemberPort } from './member-port';
+import { type MemberOptions } from './member-options';
+import { type MemberPort } from './member-port';
 import { absentBecause } from './unready';
 
 /** Builds the component that limits the member's disk use. `onDropped` is called after decisions were deleted. */
@@ -53,12 +55,13 @@ export function buildDisk(
 
 /** Returns the gateway's check for disk space. Requests that other members accept never pass through it. */
 export function checkDiskOf(
-  member: Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'disk'>,
+  { nodeId, swarmId }: Pick<SwarmIdentity, 'nodeId' | 'swarmId'>,
+  member: { readonly committee: Committee; readonly disk: Pick<MemberDisk, 'isFull'> },
 ): GatewayPorts['checkDisk'] {
   let known: { readonly committee: Committee; readonly callers: Callers } | undefined;
   return (subject) => {
     if (!member.disk.isFull) return undefined;
-    const { committee, swarmId, nodeId } = member;
+    const { committee } = member;
     if (known?.committee !== committee) {
       const verify = verifierPrimitives(committee.table.signatureScheme).verifySignature;
       known = { committee, callers: new Callers({ hash: nativeHash, swarmId, committee, verify }) };

@@ -10,7 +10,8 @@ import { type MemberRuntime } from './epoch-runtime';
 export interface GatewayParts extends Pick<GatewayPorts, 'now' | 'endOfTurn' | 'drawNonces' | 'admits' | 'checkDisk'> {
   readonly identity: SwarmIdentity;
   readonly settings: Pick<NodeSettings, 'replica'>;
-  readonly host: Pick<ReplicaHost<Uint8Array, MemberRuntime>, 'runtime' | 'submit'>;
+  /** Returns the host, which may be created after the gateway. */
+  readonly host: () => Pick<ReplicaHost<Uint8Array, MemberRuntime>, 'runtime' | 'submit'>;
   readonly proposals: Proposals;
   readonly lookup: ProposalLookup;
 }
@@ -38,18 +39,18 @@ export function buildGateway(options: GatewayParts): Gateway {
     endOfTurn: options.endOfTurn,
     drawNonces,
     sign(body) {
-      const { signer, messageVerifier, self } = host.runtime;
+      const { signer, messageVerifier, self } = host().runtime;
       const envelope = signer.signEnvelope(body);
       // Let the verifier skip the signature check for this member's own envelope. Do not do this on an observer: its
       // key is not in the member table, so its envelopes are invalid.
       if (self !== OBSERVER) messageVerifier.trustOwn(envelope);
       return envelope;
     },
-    openEnvelope: (bytes) => host.runtime.messageVerifier.verifyEnvelopeBytes(bytes),
+    openEnvelope: (bytes) => host().runtime.messageVerifier.verifyEnvelopeBytes(bytes),
     isJson,
-    submit: (envelope, answer) => host.submit(envelope, answer),
+    submit: (envelope, answer) => host().submit(envelope, answer),
     executionOf: (envelope) => lookup.executionOf(envelope),
-    state: () => host.runtime.replica.state(),
+    state: () => host().runtime.replica.state(),
     admits,
     checkDisk: options.checkDisk,
   });

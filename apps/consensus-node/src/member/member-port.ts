@@ -1,7 +1,6 @@
 import { type ReplicaState } from '@concordat/consensus';
 import { type Evidence } from '@concordat/evidence';
 import type { LogHeadsView } from '@concordat/modules';
-import { type Bus } from '@concordat/nats';
 import {
   type CheckpointCertificate,
   type Committee,
@@ -24,21 +23,16 @@ import {
   type Proposals,
   type SwarmView,
 } from '@concordat/gateway';
-import { type HaltReason } from '@concordat/replica-host';
 import { type DecisionRecord } from '@concordat/records';
 import { type Problem } from '@concordat/service';
-import { type DataFolder, type DecisionStatistics, type Gap } from '@concordat/storage';
-import { type NodeMetrics } from '@concordat/telemetry';
+import { type DecisionStatistics, type Gap } from '@concordat/storage';
 import { type LogTimeOrigin } from '../clocks/log-time-origin';
-import { type NodeSettings } from '../config/swarm-settings';
 import { type Control } from '../control/control';
 import { type MemberBallots } from '../ballots/member-ballots';
 import { type LiveEvents } from '../events/live-events';
 import { type MemberDisk } from '../disk/member-disk';
-import { type RetentionLimits } from '../disk/retention-limits';
 import { type TicketForecast } from '@concordat/shared-state';
 import { type MemoryBounds } from './memory-budget';
-import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskOrchestrator } from '../requests/ask-orchestrator';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
@@ -47,7 +41,6 @@ import { type MemberLoad } from '../load/member-load';
 import { type KeepAlives } from '../state/keep-alives';
 import { type UnorderedReads } from '../state/unordered-reads';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
-import { type MemberLogger } from '../telemetry/member-log';
 import { type ProposalTraces } from '../telemetry/proposal-traces';
 import { type ExecutionHalt } from './execution-halt';
 import { type SnapshotBase } from './initial-state';
@@ -199,21 +192,4 @@ export interface MemberPort {
   readonly halt?: ExecutionHalt | undefined;
   /** The estimated time to decide a proposal. It is used only until this process has measured a real decision. */
   readonly expectedMs: number;
-}
-
-/** The dependencies of a member. The member does not own them: the caller must close them. */
-export interface MemberOptions {
-  readonly identity: SwarmIdentity;
-  readonly settings: NodeSettings;
-  readonly folder: DataFolder;
-  readonly retention: RetentionLimits;
-  readonly bus: Bus;
-  readonly subscriptions: SubscriptionState;
-  readonly problems: MemberPort['problems'];
-  readonly metrics: NodeMetrics;
-  readonly logger: MemberLogger;
-  /** Records traces of proposals. Undefined if tracing is disabled. */
-  readonly traces?: ProposalTraces | undefined;
-  /** Called if the member fail-stops. The process must then exit with an error. */
-  readonly onHalted: (reason: HaltReason) => void;
 }

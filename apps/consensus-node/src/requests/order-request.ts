@@ -13,8 +13,7 @@ const ORDER_TIMEOUT_MS = 10_000;
 
 /** The dependencies of createOrder. */
 export interface OrderPorts {
-  /** Returns the gateway. It is a function because the gateway is created later, after the host. */
-  readonly gateway: () => Pick<Gateway, 'propose'>;
+  readonly gateway: Pick<Gateway, 'propose'>;
   readonly proposals: Pick<Proposals, 'executionOf'>;
   /** The monotonic clock. */
   readonly monotonicMs: () => number;
@@ -26,7 +25,7 @@ export const createOrder =
   ({ gateway, proposals, monotonicMs, logger }: OrderPorts): OrderRequest =>
   async (category, value, priority = 'normal') => {
     try {
-      const accepted = await gateway().propose({
+      const accepted = await gateway.propose({
         ...{ value, category, priority, proposer: '', metadata: new Uint8Array(0) },
         timeoutMs: ORDER_TIMEOUT_MS,
       });

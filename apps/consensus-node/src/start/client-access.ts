@@ -5,7 +5,7 @@ import { MemberAccess } from '../access/member-access';
 import { orderChanges } from '../access/order-changes';
 import { approverHandlers } from '../approvers/approver-handlers';
 import { Sessions } from '../approvers/sessions';
-import { ConsensusMember } from '../member/consensus-member';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { type NodeConfig } from './configure';
 
 const CHECK_EVERY_MS = 500;

@@ -2,7 +2,7 @@ import { NatsBus } from '@concordat/nats';
 import { CONFIG, LOGGER, type Logger } from '@concordat/service';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { DecisionStream, rarelyWhileQuiet } from '../live/decision-stream';
-import { ConsensusMember } from '../member/consensus-member';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { type NodeConfig } from './configure';
 
 /** Publishes decisions to the broker's stream until the member has drained, unless DECISION_STREAM_BYTES is 0. */

@@ -1,6 +1,6 @@
 import { type NatsServiceStrategy } from '@concordat/nats';
 import { type OpenRequests, settledWithin } from '@concordat/service';
-import { type ConsensusMember } from '../member/consensus-member';
+import { type ConsensusMember } from '../wiring/consensus-member';
 
 /** The parts of a node that are drained before it stops. */
 export interface Leaving {

@@ -2,7 +2,7 @@ import { NatsServiceStrategy } from '@concordat/nats';
 import { Cleanup, CONFIG, type Drain, LOGGER, type Logger, OpenRequests } from '@concordat/service';
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
-import { ConsensusMember } from '../member/consensus-member';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { type NodeConfig } from './configure';
 import { drain } from './drain';
 import { WebSockets } from './web-sockets';

@@ -1,7 +1,7 @@
 import { NatsServiceStrategy } from '@concordat/nats';
 import { Cleanup, CONFIG } from '@concordat/service';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
-import { ConsensusMember } from '../member/consensus-member';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { PeerVerifier } from '../peers/peer-verifier';
 import { type NodeConfig } from './configure';
 

@@ -3,9 +3,10 @@ import { type HaltReason } from '@concordat/replica-host';
 import { Cleanup, CONFIG, LOGGER, type Logger, METRICS, ON_FATAL, type OnFatal, Problems } from '@concordat/service';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type FactoryProvider } from '@nestjs/common';
-import { ConsensusMember } from '../member/consensus-member';
 import { withFullDiskAdvice } from '../disk/disk-space';
+import { MEMBER_OPTIONS, type MemberOptions } from '../member/member-options';
 import { openProposalTraces, ProposalTraces } from '../telemetry/proposal-traces';
+import { Recovery } from '../wiring/recovery';
 import { type NodeConfig } from './configure';
 import { DATA_FOLDER } from './data-folder.module';
 import { type OpenedFolder } from './open-folder';
@@ -22,9 +23,9 @@ export const tracesProvider: FactoryProvider<ProposalTraces | undefined> = {
   },
 };
 
-/** Provides the ConsensusMember, which has replayed its data directory and has sent nothing yet. */
-export const memberProvider: FactoryProvider<ConsensusMember> = {
-  provide: ConsensusMember,
+/** Provides the MemberOptions, once the data directory, the bus and the traces are open. */
+export const optionsProvider: FactoryProvider<MemberOptions> = {
+  provide: MEMBER_OPTIONS,
   inject: [CONFIG, DATA_FOLDER, NatsBus, NatsServiceStrategy, METRICS, ProposalTraces, LOGGER, ON_FATAL, Problems],
   useFactory: (
     { identity, settings }: NodeConfig,
@@ -45,7 +46,7 @@ export const memberProvider: FactoryProvider<ConsensusMember> = {
       }
     };
     const subscriptions = { problem: () => bus.subscriptions.problem(), isServing: () => strategy.isServing };
-    return ConsensusMember.open({
+    return {
       identity,
       settings,
       folder,
@@ -57,6 +58,13 @@ export const memberProvider: FactoryProvider<ConsensusMember> = {
       logger,
       onHalted,
       problems: () => problems.current(),
-    });
+    };
   },
+};
+
+/** Provides the Recovery, for which every part of the member waits. */
+export const recoveryProvider: FactoryProvider<Recovery> = {
+  provide: Recovery,
+  inject: [MEMBER_OPTIONS],
+  useFactory: (options: MemberOptions) => Recovery.read(options),
 };

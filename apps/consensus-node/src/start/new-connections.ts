@@ -1,7 +1,7 @@
 import { Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
-import { ConsensusMember } from '../member/consensus-member';
+import { ConsensusMember } from '../wiring/consensus-member';
 
 /**
  * Keeps the turns of the event loop short while connections arrive. Node.js accepts only one connection in each turn,

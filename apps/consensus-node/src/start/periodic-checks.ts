@@ -5,7 +5,7 @@ import { type NodeMetrics } from '@concordat/telemetry';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
-import { ConsensusMember } from '../member/consensus-member';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
 import { ExpiryWatch } from '../member/expiry-watch';
 import { memoryProblems } from '../member/memory-budget';

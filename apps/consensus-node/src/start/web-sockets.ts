@@ -3,7 +3,7 @@ import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationB
 import { HttpAdapterHost } from '@nestjs/core';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { serveLive } from '../live/serve-live';
-import { ConsensusMember } from '../member/consensus-member';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { type NodeConfig } from './configure';
 
 /** Serves WebSockets on the port of the HTTP API. */

@@ -184,6 +184,7 @@ export class FakeMember implements MemberPort {
     },
     settings: { local: { CLIENT_RATE_MIN: 2, PROBATION_MS: 1_000 } },
     logger: { info: () => undefined },
+    epochs: this.epochs,
     member: this,
     host: () => ({
       giveUp: (left) => this.obeyed.push(`gives up view ${left}`),
@@ -253,7 +254,7 @@ export class FakeMember implements MemberPort {
       submit: (envelope, answer) => answer(this.admit(envelope)),
       executionOf: (envelope) => this.lookup.executionOf(envelope),
       state: () => this.state(),
-      checkDisk: checkDiskOf(this),
+      checkDisk: checkDiskOf(this, this),
       admits: (requests, signer) => this.control.admits(requests, signer),
     });
   }

@@ -86,6 +86,8 @@ const rows = [
       ['api/handlers', '../member/unready', []],
       ['member/unready', '../api/handlers', ['no-restricted-imports']],
       ['control/control', '../requests/order-request', ['no-restricted-imports']],
+      ['telemetry/counts', '../events/member-events', ['no-restricted-imports']],
+      ['telemetry/counts', '@concordat/gateway', ['no-restricted-imports']],
       ['config/settings', '../identity/read-swarm', ['no-restricted-imports']],
     ] as const
   ).map(([file, imported, breaks]) => ({

@@ -13,11 +13,9 @@ import {
   view,
 } from '@concordat/protocol';
 import { createMetrics } from '@concordat/telemetry';
+import { HostTelemetry } from '../telemetry/host-telemetry';
 import { blockOf } from '../testing/blocks';
-import { FailedViews } from './counts';
-import { FastPathShare } from './fast-path-share';
-import { type ObserverOptions, observeHost } from './member-observer';
-import { PhaseClock } from './phase-clock';
+import { dispatchHostEvents } from './host-events';
 
 /** The broker's maximum payload size. */
 const PAYLOAD_BYTES = 300;
@@ -34,31 +32,35 @@ function observing(engine: EngineName) {
     (level: string) =>
     (fields: Readonly<Record<string, unknown>>, message: string): number =>
       lines.push(`${level} ${message} ${JSON.stringify(fields)}`);
-  const failedViews = new FailedViews(sequence(0));
+  const logger = { info: write('info'), warn: write('warn'), error: write('error') };
   const metrics = createMetrics(undefined, { processMetrics: false });
-  const options = {
+  const monotonicMs = (): number => clock.ms;
+  const telemetry = new HostTelemetry({
+    metrics,
+    logger,
+    traces: undefined,
+    monotonicMs,
+    first: committee,
+    committee: () => committee,
+  });
+  const tell = (name: string) => (): void => void told.push(name);
+  const observer = dispatchHostEvents({
     nodeId: 'n1',
     swarm: 's',
-    engine,
-    committee: () => committee,
-    metrics,
-    failedViews: () => failedViews,
-    fastPath: new FastPathShare(),
-    phases: new PhaseClock(metrics, () => clock.ms),
-    events: {
-      onExecuted: () => told.push('decided'),
-      onView: (left: number, leader: string) => told.push(`view ${left} ${leader}`),
-      onProof: () => told.push('proof'),
-    },
-    onProgress: () => undefined,
-    shared: { onExecuted: () => undefined },
-    observers: { onExecuted: () => undefined },
-    timeOrigin: { onExecuted: () => undefined },
-    clocks: { onDecided: () => undefined, onRefusedTime: () => undefined },
-    monotonicMs: () => clock.ms,
-    proposals: { onCommitted: () => undefined },
-    totals: () => ({ onCommitted: () => undefined }),
-    gateway: () => ({ onCommitted: () => undefined }),
+    current: { committee, totals: { onCommitted: tell('totals'), onInstalled: tell('totals') } },
+    telemetry,
+    clocks: { onDecided: tell('clocks'), onRefusedTime: tell('clocks') },
+    timeOrigin: { onExecuted: tell('time origin') },
+    ballots: { wake: tell('ballots') },
+    shared: { onExecuted: tell('shared state') },
+    observers: { onExecuted: tell('observers') },
+    readSigner: { onProgress: tell('reads') },
+    gateway: { onCommitted: tell('gateway') },
+    proposals: { onCommitted: tell('callers'), drop: tell('callers') },
+    events: { onExecuted: tell('watchers'), onView: tell('view'), onProof: tell('proof') },
+    stable: tell('stable'),
+    epochBegan: tell('epoch'),
+    halted: tell('halted'),
     bus: {
       maxPayloadBytes: PAYLOAD_BYTES,
       publish: (subject: string, bytes: Uint8Array) => {
@@ -66,10 +68,19 @@ function observing(engine: EngineName) {
         return events.push(`${subject} ${Buffer.from(bytes).toString()}`) > 0;
       },
     },
-    logger: { info: write('info'), warn: write('warn'), error: write('error') },
-  } as unknown as ObserverOptions;
-  return { observer: observeHost(options), lines, events, told, clock, failedViews, metrics };
+    logger,
+  });
+  return { observer, lines, events, told, clock, failedViews: telemetry.failedViews, metrics };
 }
+
+describe('a decided block', () => {
+  it('reaches the state before the waiting callers, and the callers before the watchers', () => {
+    const { observer, told } = observing('pbft');
+    observer.committed?.(blockOf(1, view(0)), []);
+    const state = ['clocks', 'time origin', 'totals', 'shared state', 'observers', 'reads'];
+    expect(told).toEqual([...state, 'gateway', 'callers', 'watchers']);
+  });
+});
 
 describe('view change telemetry', () => {
   it('with PBFT, logs and publishes every view change', () => {
