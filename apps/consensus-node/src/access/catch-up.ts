@@ -1,4 +1,4 @@
-import { type MemberPort } from '../member/member-port';
+import { type StatusPort } from '../member/member-port';
 import { ownView } from '../member/unready';
 
 /** Tracks whether a member may have missed revocations while it was stopped or far behind. */
@@ -6,7 +6,7 @@ export class CatchUp {
   /** The sequence that the swarm had reached when this member made contact, or was last far behind. */
   private target = Infinity;
 
-  constructor(private readonly member: Pick<MemberPort, 'nodeId' | 'swarm' | 'state'>) {}
+  constructor(private readonly member: StatusPort) {}
 
   /** Losing the quorum later changes nothing: the member then has no data that is newer than a missed revocation. */
   isComplete(): boolean {

@@ -9,7 +9,7 @@ import {
   expiresSoon,
   fullName,
 } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type SharedStatePort } from '../member/member-port';
 import { type ClientChange, type ClientChanges } from './client-changes';
 
 /** What a member knows about a key at one moment. */
@@ -35,7 +35,7 @@ export class KnownKeys {
   private readonly inTable = new Map<string, KnownKey>();
 
   constructor(
-    private readonly member: Pick<MemberPort, 'nodeId' | 'committee' | 'shared' | 'now'>,
+    private readonly member: SharedStatePort,
     private readonly changes: Pick<ClientChanges, 'pending'>,
   ) {}
 

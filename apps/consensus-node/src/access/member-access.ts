@@ -1,7 +1,7 @@
 import { ApiError } from '@concordat/api';
 import { type AccessProof, decodeAccessProof, supports } from '@concordat/protocol';
 import { type Access, bearerOf, type Caller, EVERYBODY, hasAccessChanged, type Problem } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type LoadPort, type SharedStatePort, type StatusPort } from '../member/member-port';
 import { CatchUp } from './catch-up';
 import { type ClientChanges } from './client-changes';
 import { type KnownKey, KnownKeys, REPLACED } from './known-keys';
@@ -55,7 +55,7 @@ export class MemberAccess implements Access {
   private waiting = 0;
 
   constructor(
-    private readonly member: MemberPort,
+    private readonly member: StatusPort & LoadPort & SharedStatePort,
     private readonly tokens: Access,
     private readonly changes: Pick<ClientChanges, 'pending' | 'problems'>,
   ) {

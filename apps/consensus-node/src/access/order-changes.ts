@@ -2,7 +2,7 @@ import { ApiError } from '@concordat/api';
 import { supports } from '@concordat/protocol';
 import { FAILURES } from '@concordat/shared-state';
 import { orderState } from '../api/order-state';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { type MemberLogger } from '../telemetry/member-log';
 import { type ClientChange, type ClientChanges } from './client-changes';
 
@@ -12,7 +12,7 @@ const ORDER_MS = 10_000;
 const isFinal = ({ code }: ApiError): boolean => Object.hasOwn(FAILURES, code) && code !== 'ENVELOPE_FULL';
 
 /** Returns false if the change must be ordered again later. */
-async function orderChange(member: MemberPort, changes: ClientChanges, change: ClientChange): Promise<boolean> {
+async function orderChange(member: OrderingPort, changes: ClientChanges, change: ClientChange): Promise<boolean> {
   if (!changes.isOnDisk(change)) return true;
   try {
     await orderState(member, change.request.op, { ...change.request, timeout_ms: ORDER_MS });
@@ -30,7 +30,7 @@ async function orderChange(member: MemberPort, changes: ClientChanges, change: C
  * revocation waits only for changes of the same client, because a member with a full disk refuses admissions.
  */
 export async function orderChanges(
-  member: MemberPort,
+  member: OrderingPort,
   changes: ClientChanges,
   logger: Pick<MemberLogger, 'error'>,
 ): Promise<void> {

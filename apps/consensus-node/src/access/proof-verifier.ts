@@ -2,7 +2,7 @@ import { ApiError } from '@concordat/api';
 import { signatureSuite } from '@concordat/crypto';
 import { ACCESS_PROOF_MS, accessBytes, type AccessProof, dropOldest, fromBase64Url } from '@concordat/protocol';
 import { createJob } from '../load/member-load';
-import { type MemberPort } from '../member/member-port';
+import { type LoadPort, type MembershipPort, type TimePort } from '../member/member-port';
 
 /** The number of valid proofs that a member remembers. */
 const VERIFIED_MAX = 16_384;
@@ -16,7 +16,7 @@ const invalidProof = (reason: string): ApiError => new ApiError(401, 'INVALID_PR
 export class ProofVerifier {
   private readonly verified = new Map<string, true>();
 
-  constructor(private readonly member: Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'load' | 'clock'>) {}
+  constructor(private readonly member: MembershipPort & TimePort & LoadPort) {}
 
   /** Checks that the proof is for this member and for the present time. */
   checkClaim({ nodeId, expiresAt }: AccessProof): void {

@@ -2,7 +2,7 @@ import { type AnswerOf } from '@concordat/api';
 import { JsonText } from '@concordat/protocol';
 import { type Handlers } from '@concordat/service';
 import { type AtRevision, type Outcomes } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type SharedStatePort } from '../member/member-port';
 import { checkNamesMember, idempotencyKeyOf } from './idempotency-key';
 import { readerOf } from './scoped-reads';
 import { type StateApi } from './state-api';
@@ -16,7 +16,7 @@ const withJsonOutput = ({ revision, output }: AtRevision & Outcomes['call_app'])
 
 /** Returns the handlers of the operations on applications, for callers that have no signing key (Spec §19.2). */
 export function appHandlers(
-  member: Pick<MemberPort, 'committee' | 'shared'>,
+  member: SharedStatePort,
   state: StateApi,
 ): Handlers<'call_app' | 'query_app' | 'get_app' | 'list_apps'> {
   const supported = (): StateApi => {

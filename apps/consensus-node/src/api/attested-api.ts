@@ -23,7 +23,7 @@ import {
 import { isOfMember } from '../load/call-queue';
 import { FULL_RESULT_COST, resultCost, SIGNATURES_COST } from '../load/costs';
 import { QUEUE_WAIT_MS } from '../load/member-load';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, type Attested, type EarlyResponses } from '../state/attesters';
 import { parallelCalls } from './code-requests';
 import { deletedTicket } from './deleted-ticket';
@@ -47,7 +47,7 @@ export class AttestedApi {
   private readonly turns: LockTurns;
 
   constructor(
-    private readonly member: MemberPort,
+    private readonly member: OrderingPort,
     private readonly proposals: Pick<NodeApi, 'submit'>,
   ) {
     this.turns = new LockTurns(member);

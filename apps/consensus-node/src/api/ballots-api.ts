@@ -5,7 +5,7 @@ import { encodeBallotRequest, type BallotsView, type BallotView } from '@concord
 import { type Millis, VALUE_BYTES_MAX } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
 import { type KeyedBallot } from '../ballots/keyed-ballot';
-import { type MemberPort } from '../member/member-port';
+import { type KeysPort, type OrderingPort } from '../member/member-port';
 import { type Count } from '../worker/ballot-worker';
 import { ballotAnswer, openAnswer, paperOf, refusedRequest } from './ballot-answers';
 import { ordered } from './proposed';
@@ -32,7 +32,7 @@ function questionOf(input: InputOf<'open_ballot'>, now: Millis): BallotQuestion 
 
 /** The ballot operations (Spec §9.10). All methods throw ApiErrors for invalid requests. */
 export class BallotsApi {
-  constructor(private readonly member: MemberPort) {}
+  constructor(private readonly member: OrderingPort & KeysPort) {}
 
   /** Lists all ballots that the swarm stores, in the order in which they were opened. */
   list(): AnswerOf<'list_ballots'> {

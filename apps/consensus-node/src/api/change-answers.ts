@@ -9,7 +9,7 @@ import {
   subjectsOf,
 } from '@concordat/protocol';
 import { nativeHash } from '@concordat/crypto';
-import { type MemberPort } from '../member/member-port';
+import { type MembershipPort, type StatusPort } from '../member/member-port';
 import { malformedOperation, unauthorised } from './refusals';
 
 /** A membership change that was executed and accepted. */
@@ -24,7 +24,7 @@ export interface ExecutedChange {
  * Returns the member table of the epoch in which a change takes effect. That epoch has already begun, or is the next
  * epoch.
  */
-function tableOf(member: MemberPort, { epoch }: RequestedChange): EpochTable {
+function tableOf(member: StatusPort, { epoch }: RequestedChange): EpochTable {
   const { next } = member.state();
   const table = next?.epoch === epoch ? next : member.epochs.of(epoch)?.table;
   if (table === undefined) throw new RangeError(`epoch ${epoch} is neither a known epoch nor the next one`);
@@ -41,7 +41,7 @@ const decidedFields = ({ proposalId, sequence, change, status }: ExecutedChange)
 });
 
 /** Builds the response to a membership change, with the members of the epoch in which the change takes effect. */
-export const membersAnswer = (member: MemberPort, executed: ExecutedChange) => ({
+export const membersAnswer = (member: StatusPort, executed: ExecutedChange) => ({
   ...decidedFields(executed),
   ...clusterFields(new Committee(tableOf(member, executed.change), nativeHash)),
 });
@@ -50,13 +50,13 @@ export const membersAnswer = (member: MemberPort, executed: ExecutedChange) => (
  * Builds the response to a join request: the members of the new epoch, and the connection parameters for the new
  * member.
  */
-export const joinAnswer = (member: MemberPort, executed: ExecutedChange): AnswerOf<'add_member'> => ({
+export const joinAnswer = (member: StatusPort, executed: ExecutedChange): AnswerOf<'add_member'> => ({
   ...membersAnswer(member, executed),
   connection_params: connectionParams(member, executed.change.nodeId),
 });
 
 /** Builds the response to a reputation update. */
-export function reputationAnswer(member: MemberPort, executed: ExecutedChange): AnswerOf<'update_reputation'> {
+export function reputationAnswer(member: StatusPort, executed: ExecutedChange): AnswerOf<'update_reputation'> {
   const { change } = executed;
   const reputation = tableOf(member, change).members.find(({ nodeId }) => nodeId === change.nodeId)?.reputation ?? 0;
   return {
@@ -75,7 +75,7 @@ export const clusterFields = ({ n, f, quorumWeight, table }: Committee) => ({
 });
 
 /** Returns the parameters that a node needs to follow the swarm. */
-export function connectionParams({ genesis, swarmId }: MemberPort, node: string) {
+export function connectionParams({ genesis, swarmId }: MembershipPort, node: string) {
   return {
     swarm: genesis.swarm,
     swarm_id: swarmId,

@@ -1,12 +1,12 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { type StateView } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type SharedStatePort } from '../member/member-port';
 import { checkedScope, type ReaderId } from './scoped-reads';
 import { checkedRequest, requireProtocol } from './state-refusals';
 
 /** Reports the admitted clients and their quotas from this member's local state. All methods throw ApiErrors. */
 export class ClientViews {
-  constructor(private readonly member: Pick<MemberPort, 'shared' | 'committee' | 'now'>) {}
+  constructor(private readonly member: SharedStatePort) {}
 
   list(question: InputOf<'list_clients'>): AnswerOf<'list_clients'> {
     const { revision, clients } = this.view;

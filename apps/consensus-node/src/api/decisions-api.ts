@@ -2,7 +2,7 @@ import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { getOrInsert, writeJson } from '@concordat/protocol';
 import { type Batch, decidedFrame } from '../events/frames';
 import { DECISION_POLLS_MAX } from '../load/member-load';
-import { type MemberPort } from '../member/member-port';
+import { type LogPort, type StatusPort } from '../member/member-port';
 import { pastDecisions, type PastDecisions } from './past-decisions';
 import { checkCursor } from './reached';
 import { leaving } from './refusals';
@@ -17,7 +17,7 @@ export class DecisionsApi {
   private waiting = 0;
 
   constructor(
-    private readonly member: MemberPort,
+    private readonly member: StatusPort & LogPort,
     private readonly past: PastDecisions = pastDecisions(member, READERS_MAX),
   ) {}
 

@@ -3,7 +3,7 @@ import { JSON_DEPTH_MAX, readJson } from '@concordat/client/internal';
 import { METADATA_BYTES_MAX, VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type HttpOptions } from '@concordat/service';
 import { TICKET_BOUNDS } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type StatusPort } from '../member/member-port';
 
 /**
  * The size limit of an HTTP body or WebSocket frame. It is large enough for the largest value and metadata, even if
@@ -18,7 +18,7 @@ const TICKET_BODY_BYTES_MAX = 6 * TICKET_BOUNDS.largeArgumentBytes + 16_384;
 export const CEREMONY_BYTES_MAX = 32 * 1024;
 
 /** Returns how a member reads HTTP requests and writes responses. */
-export const memberHttpOptions = (member: MemberPort): HttpOptions => ({
+export const memberHttpOptions = (member: StatusPort): HttpOptions => ({
   stateHeaders: () => ({ 'X-Consensus-View': String(member.state().view), 'X-Node-State': member.swarm().health }),
   // `readJson` checks the nesting depth before parsing. The body may be one level deeper than a proposed value,
   // because the body contains the value.

@@ -3,13 +3,13 @@ import { digest, protocolOf, supports } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
 import { type KeepAlive, ROUND_BOUNDS, type VerifiedKeepAlive } from '@concordat/shared-state';
 import { SIGNATURES_COST } from '../load/costs';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort, type PeersPort } from '../member/member-port';
 import { checkCapacity } from './proposed';
 import { behind } from './state-refusals';
 
 /** Renews leases without ordering the renewals (Spec §14.12). All methods throw ApiErrors. */
 export class KeepAliveApi {
-  constructor(private readonly member: MemberPort) {}
+  constructor(private readonly member: OrderingPort & PeersPort) {}
 
   /** Returns a quorum's acknowledgements of a holder's keep-alive. */
   async renew(keepAlive: InputOf<'keep_alive'>): Promise<AnswerOf<'keep_alive'>> {

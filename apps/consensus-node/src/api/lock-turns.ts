@@ -1,6 +1,6 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
 import { invalidFields } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type SharedStatePort, type StatusPort } from '../member/member-port';
 import { leaving } from './refusals';
 import { checkedScope, type ReaderId } from './scoped-reads';
 
@@ -16,7 +16,7 @@ export class LockTurns {
   private readonly holders = new Map<string, ReadonlyMap<number, number>>();
   private revision = 0;
 
-  constructor(private readonly member: Pick<MemberPort, 'shared' | 'isLeaving'>) {}
+  constructor(private readonly member: StatusPort & SharedStatePort) {}
 
   /** Responds when the lease holds the lock or has ended, or after `wait_ms`. */
   async wait(lease: number, question: InputOf<'watch_state'>, reader: ReaderId): Promise<AnswerOf<'watch_state'>> {

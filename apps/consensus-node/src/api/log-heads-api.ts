@@ -11,7 +11,7 @@ import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import type { WitnessedHead } from '@concordat/modules';
 import { type Batch, type Sequence } from '@concordat/protocol';
 import { invalidFields, LongWork } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type LogPort, type OrderingPort } from '../member/member-port';
 import { ordered } from './proposed';
 
 /**
@@ -47,7 +47,7 @@ export class LogHeadsApi {
    */
   private readonly underWay = new Set<string>();
 
-  constructor(private readonly member: MemberPort) {}
+  constructor(private readonly member: OrderingPort & LogPort) {}
 
   /** Returns the latest log head (size and Merkle root) that the members have ordered for each audit log. */
   list(): AnswerOf<'list_log_heads'> {

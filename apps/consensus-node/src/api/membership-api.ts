@@ -16,7 +16,7 @@ import {
 import { VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type ExecutedEnvelope } from '@concordat/gateway';
 import { type Call, checkPermission, invalidFields } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type LogPort, type OrderingPort, type StatusPort } from '../member/member-port';
 import { type ExecutedChange, joinAnswer, notExecuted, refusedChange } from './change-answers';
 import { type LocalOperator } from './local-operator';
 import { isObserver, registerObserver } from './observers';
@@ -30,7 +30,7 @@ type Pending = Extract<AnswerOf<'add_member'>, { status: 'pending' }>;
 /** The operations that change the member table (Spec §7). All methods throw ApiErrors for invalid requests. */
 export class MembershipApi {
   constructor(
-    private readonly member: MemberPort,
+    private readonly member: OrderingPort & LogPort,
     /** Signs for callers on this machine. Set only in local swarms. */
     private readonly operator?: LocalOperator,
   ) {}
@@ -59,7 +59,7 @@ export class MembershipApi {
    * Returns the handler for one kind of change. The handler responds with the result of `toResponse`, or with `pending`
    * if the outcome is not known in time.
    */
-  change<Answer>(kind: OperationKind, toResponse: (member: MemberPort, executed: ExecutedChange) => Answer) {
+  change<Answer>(kind: OperationKind, toResponse: (member: StatusPort, executed: ExecutedChange) => Answer) {
     return async (waitOptions: WaitOptions, call: Call): Promise<Answer | Pending> => {
       const reached = await this.order(kind, waitOptions, call);
       const isComplete =

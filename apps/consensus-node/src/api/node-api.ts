@@ -19,7 +19,7 @@ import {
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/gateway';
 import { envelopeCost } from '../load/costs';
 import { PartySlots } from '../load/party-slots';
-import { type MemberPort } from '../member/member-port';
+import { type DiagnosticsPort, type KeysPort, type LogPort, type OrderingPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
 import { checkCapacity, proposed, requestsIn, submitted, WAIT_SLACK_MS } from './proposed';
@@ -76,7 +76,7 @@ export class NodeApi {
   /** This is less than the limit, because small envelopes also use up the room for large ones. */
   private readonly smallBytes = new PartySlots(SUBMITTED_BYTES_MAX / 2, 'waiting envelopes');
 
-  constructor(private readonly member: MemberPort) {
+  constructor(private readonly member: OrderingPort & LogPort & KeysPort & DiagnosticsPort) {
     this.unanimity = new Unanimity(member, new BallotsApi(member));
   }
 

@@ -1,7 +1,7 @@
 import { type AnswerOf, ApiError, observer as observerBody } from '@concordat/api';
 import { utf8Bytes } from '@concordat/protocol';
 import { parsed } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type MembershipPort, type OrderingPort } from '../member/member-port';
 import { clusterFields, connectionParams, notExecuted } from './change-answers';
 import { ordered } from './proposed';
 
@@ -10,7 +10,7 @@ export const isObserver = (body: unknown, header: string | undefined): boolean =
   header === undefined && observerBody.safeParse(body).success;
 
 /** Explains how an observer gets a vote. */
-function nextStep({ genesis }: MemberPort, node: string): string {
+function nextStep({ genesis }: MembershipPort, node: string): string {
   const steps =
     genesis.local === true
       ? `run \`concordat member add-node --node-id ${node} --detach --swarm ${genesis.swarm}\` on this machine`
@@ -23,7 +23,7 @@ function nextStep({ genesis }: MemberPort, node: string): string {
  * to the member table. Therefore any caller with permission to propose may register one.
  */
 export async function registerObserver(
-  member: MemberPort,
+  member: OrderingPort,
   body: unknown,
   timeoutMs: number,
 ): Promise<AnswerOf<'add_member'>> {

@@ -4,7 +4,7 @@ import { type ArgumentsSender, askWithArguments } from '@concordat/client/intern
 import { nativeHash } from '@concordat/crypto';
 import { invalidFields } from '@concordat/service';
 import { type Ask } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { orderState } from './order-state';
 import { checkedRequest } from './state-refusals';
 
@@ -20,7 +20,7 @@ function toStateError(thrown: unknown): unknown {
  * canonical JSON. Rejects with an ApiError.
  */
 export async function orderAsk(
-  member: MemberPort,
+  member: OrderingPort,
   { timeout_ms: timeoutMs, ...request }: InputOf<'ask_ticket'>,
   text: string,
 ): Promise<AnswerOf<'ask_ticket'>> {

@@ -12,7 +12,7 @@ import {
   type StateOperationName,
   type StateRequest,
 } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { checkCapacity, proposed, WAIT_SLACK_MS } from './proposed';
 import { checkedRequest, checkProtocol, failed, notExecuted } from './state-refusals';
 
@@ -24,7 +24,7 @@ export type OrderedFields = Readonly<Record<string, unknown>> & { readonly timeo
 
 /** Signs a shared-state request with the member's key, orders it, and returns its result. Rejects with an ApiError. */
 export async function orderState<Op extends StateOperationName>(
-  member: MemberPort,
+  member: OrderingPort,
   op: Op,
   { timeout_ms: timeoutMs = TIMEOUT_MS.default, ...fields }: OrderedFields,
 ): Promise<AtRevision & Outcomes[Op]> {
@@ -64,7 +64,7 @@ type OrderingHandlers = {
 };
 
 /** Returns the default handler of each route in the table of state operations, which only orders the request. */
-export const orderingHandlers = (member: MemberPort): OrderingHandlers =>
+export const orderingHandlers = (member: OrderingPort): OrderingHandlers =>
   Object.fromEntries(
     operationNames(({ route }) => route !== undefined).map((op) => [
       operationEntry(op).route,

@@ -1,11 +1,11 @@
 import { type DecisionRecord } from '@concordat/records';
 import { LongWork } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type LogPort, type StatusPort } from '../member/member-port';
 
 /** Read access to stored decisions for watchers. */
 export interface PastDecisions {
   /**
-   * Reads stored decisions, as `MemberPort.decisions.read` does. The reads of all watchers are queued and run one at a
+   * Reads stored decisions, as `LogPort.decisions.read` does. The reads of all watchers are queued and run one at a
    * time. A queued read is skipped if `isWanted` returns false just before it would start.
    */
   read(from: number, through: number, isWanted?: () => boolean): Promise<readonly DecisionRecord[]>;
@@ -19,7 +19,10 @@ const READ_BYTES_MAX = 256 * 1024;
  * Creates a reader of the member's decision store. At most `readersMax` reads are queued, and they use at most half of
  * the member's time.
  */
-export function pastDecisions(member: Pick<MemberPort, 'decisions' | 'state'>, readersMax: number): PastDecisions {
+export function pastDecisions(
+  member: Pick<StatusPort, 'state'> & Pick<LogPort, 'decisions'>,
+  readersMax: number,
+): PastDecisions {
   const reading = new LongWork(1, readersMax);
   return {
     read: (from, through, isWanted = () => true) =>

@@ -14,7 +14,7 @@ import { type Job } from '../load/call-queue';
 import { type Calls, type EndCalls } from '../load/call-windows';
 import { type Release } from '../load/cost-window';
 import { orderingCost } from '../load/costs';
-import { type MemberPort } from '../member/member-port';
+import { type LoadPort, type MembershipPort, type OrderingPort } from '../member/member-port';
 import { codeRequestOf, type Content } from './code-requests';
 import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
 
@@ -25,7 +25,7 @@ import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
 export const WAIT_SLACK_MS = 2_000;
 
 /** Throws an ApiError if this member is stopping, cannot reach a quorum, or has no room for another waiting caller. */
-export function checkCapacity(member: MemberPort, wait: boolean): void {
+export function checkCapacity(member: OrderingPort, wait: boolean): void {
   if (member.isLeaving) throw leaving();
   if (!member.reachesQuorum()) {
     const { committee } = member;
@@ -36,12 +36,12 @@ export function checkCapacity(member: MemberPort, wait: boolean): void {
 }
 
 /** Returns the unverified requests of an envelope, or none if they are malformed. */
-export function requestsIn(member: MemberPort, envelope: Uint8Array): readonly Request[] {
+export function requestsIn(member: MembershipPort, envelope: Uint8Array): readonly Request[] {
   return unlessError(LayoutError, () => decodeEnvelopeRequests(envelope, member.epochs.limits.requestsMax)) ?? [];
 }
 
 /** Waits until the functions in the requests have room in a batch, and then for their share of the member's time. */
-async function admitCode({ load }: MemberPort, job: Job, calls: Calls): Promise<EndCalls> {
+async function admitCode({ load }: LoadPort, job: Job, calls: Calls): Promise<EndCalls> {
   const endCalls = await load.code.windows.enter(job, calls);
   const end: EndCalls = (results) => {
     endCalls(results);
@@ -62,7 +62,7 @@ async function admitCode({ load }: MemberPort, job: Job, calls: Calls): Promise<
  * caller does not wait for that. Throws an ApiError if they are not accepted.
  */
 export async function submitted<Accepted extends { readonly submission: Submission; readonly requestIndex?: number }>(
-  member: MemberPort,
+  member: OrderingPort,
   { requests, cost, job = member.load.job }: { requests: readonly Content[]; cost: number; job?: Job | undefined },
   submit: () => Promise<Accepted | Rejection>,
 ): Promise<Accepted> {
@@ -94,7 +94,7 @@ export async function submitted<Accepted extends { readonly submission: Submissi
  * wait for long, the waiting time counts towards the request's timeout.
  */
 export function proposed(
-  member: MemberPort,
+  member: OrderingPort,
   fields: Pick<Proposal, 'value' | 'category' | 'priority' | 'timeoutMs'> & Partial<Proposal>,
   job?: Job,
 ): Promise<AcceptedProposal> {
@@ -111,7 +111,7 @@ export function proposed(
  * `outcome` is undefined on timeout.
  */
 export async function ordered(
-  member: MemberPort,
+  member: OrderingPort,
   category: Proposal['category'],
   value: Uint8Array,
   timeoutMs: number = TIMEOUT_MS.default,

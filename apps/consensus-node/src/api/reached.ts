@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ApiError } from '@concordat/api';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort, type StatusPort } from '../member/member-port';
 import { orderState } from './order-state';
 import { leaving } from './refusals';
 import { futureRevision } from './state-refusals';
@@ -21,23 +21,17 @@ const REVISION_GRACE_MS = 50;
 const CURSOR_GRACE_MS = 300;
 const LOOK_MS = 50;
 
-/** The parts of a member that are needed to validate a cursor. */
-type CursorSource = Pick<
-  MemberPort,
-  'state' | 'swarm' | 'committee' | 'self' | 'monotonicMs' | 'isLeaving' | 'drainBacklog'
->;
-
 /**
  * Waits until this member has reached a revision. Resolves with false if the member still lags after `waitMs`.
  *
  * To detect a revision that does not exist, the member orders a read. If that read returns a lower revision, no member
  * can have had the requested revision when the call began, and the call rejects with FUTURE_REVISION.
  */
-export function reachRevision(member: MemberPort, revision: number, waitMs: number): Promise<boolean> {
+export function reachRevision(member: OrderingPort, revision: number, waitMs: number): Promise<boolean> {
   return member.load.after(waitForRevision(member, revision, waitMs));
 }
 
-async function waitForRevision(member: MemberPort, revision: number, waitMs: number): Promise<boolean> {
+async function waitForRevision(member: OrderingPort, revision: number, waitMs: number): Promise<boolean> {
   const { shared } = member;
   const untilMs = member.monotonicMs() + waitMs;
   const isReached = (): boolean => shared.view.revision >= revision;
@@ -66,7 +60,7 @@ async function waitForRevision(member: MemberPort, revision: number, waitMs: num
 /**
  * Returns whether the cursor is ahead of the swarm, or undefined while the heartbeats since `sinceMs` are inconclusive.
  */
-function isFutureCursor(member: CursorSource, cursor: number, sinceMs: number): boolean | undefined {
+function isFutureCursor(member: StatusPort, cursor: number, sinceMs: number): boolean | undefined {
   const { committee, self } = member;
   const { executed, peers, timer } = member.state();
   const further = peers.filter((peer) => peer.executed >= cursor).map((peer) => peer.member);
@@ -86,7 +80,7 @@ function isFutureCursor(member: CursorSource, cursor: number, sinceMs: number): 
  *
  * The check uses heartbeats. It does not order a request, because ordering one would advance the sequence.
  */
-export async function checkCursor(member: CursorSource, cursor: number): Promise<boolean> {
+export async function checkCursor(member: StatusPort, cursor: number): Promise<boolean> {
   if (member.state().executed >= cursor) return true;
   const startMs = member.monotonicMs();
   // If this member was paused or has a slow link, outdated heartbeats may still be queued for it. Count only the

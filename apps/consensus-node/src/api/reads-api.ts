@@ -15,7 +15,7 @@ import {
   type UnorderedRead,
   withUnsignedMessage,
 } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type GuardsPort, type OrderingPort, type PeersPort } from '../member/member-port';
 import { checkCapacity } from './proposed';
 import { checkNamedReader, type ReaderId } from './scoped-reads';
 import { behind, checkedRequest, checkProtocol, failed } from './state-refusals';
@@ -34,7 +34,7 @@ const checkedQuestion = ({ nonce, reads, reader }: InputOf<'read_state'>): ReadQ
 
 /** Serves linearizable reads without ordering them (Spec §14.10). All methods throw ApiErrors. */
 export class ReadsApi {
-  constructor(private readonly member: MemberPort) {}
+  constructor(private readonly member: OrderingPort & PeersPort & GuardsPort) {}
 
   /** Returns the results with the statements that prove them. */
   async read(input: InputOf<'read_state'>, caller: ReaderId): Promise<AnswerOf<'read_state'>> {

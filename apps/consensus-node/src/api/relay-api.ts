@@ -13,7 +13,7 @@ import {
 } from '@concordat/protocol';
 import { parsed } from '@concordat/service';
 import { z } from 'zod';
-import { type MemberPort } from '../member/member-port';
+import { type MembershipPort, type PeersPort } from '../member/member-port';
 
 /** The message kind of a consensus vote, by engine and phase. */
 const VOTES: Readonly<Record<EngineName, Readonly<Record<'prepare' | 'commit', MessageKind | undefined>>>> = {
@@ -50,7 +50,7 @@ const hasText = (body: unknown, field: string): boolean => {
  * broker. These are not ticket or ballot votes. All methods throw ApiErrors.
  */
 export class RelayApi {
-  constructor(private readonly member: MemberPort) {}
+  constructor(private readonly member: MembershipPort & PeersPort) {}
 
   /** Relays a member's PREPARE or COMMIT, or its HotStuff vote for a block. */
   vote(body: unknown): AnswerOf<'relay_vote'> {

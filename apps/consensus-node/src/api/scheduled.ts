@@ -6,7 +6,7 @@ import { type Job } from '../load/call-queue';
 import { IDLE_FLOWS_MAX } from '../load/fair-queue';
 import { createJob, QUEUE_WAIT_MS } from '../load/member-load';
 import { ATTEST_GETS } from '../load/round-pauses';
-import { type MemberPort } from '../member/member-port';
+import { type LoadPort, type MembershipPort, type StatusPort } from '../member/member-port';
 import { isSandboxFailure, sandboxFailed } from '../state/sandbox-failure';
 import { requestsIn } from './proposed';
 import { checkNotHalted } from './while-halted';
@@ -17,7 +17,7 @@ type Handler = (request: { readonly timeout_ms?: number }, call: Call) => unknow
 const RENEWAL_BYTES_MAX = 32 * 1024;
 
 /** Returns whether an envelope contains nothing but renewals. The priority that its sender claims is ignored. */
-function isRenewal(member: MemberPort, { envelope }: InputOf<'submit_state'>): boolean {
+function isRenewal(member: MembershipPort, { envelope }: InputOf<'submit_state'>): boolean {
   if (envelope.length > RENEWAL_BYTES_MAX) return false;
   if (!Buffer.from(envelope.buffer, envelope.byteOffset, envelope.length).includes('"renew"')) return false;
   const requests = requestsIn(member, envelope);
@@ -47,7 +47,7 @@ function ordinaryJobs(waitMs: number): (operation: string, source: CallSource) =
   };
 }
 
-function schedule(member: MemberPort, name: OperationName, handler: Handler): Handler {
+function schedule(member: StatusPort & LoadPort, name: OperationName, handler: Handler): Handler {
   const { priority, role, internal }: Operation = OPERATIONS[name];
   const ordinaryJob = internal && ordinaryJobs(QUEUE_WAIT_MS[priority ?? 'normal']);
   const priorityOf = (request: object): CallPriority | undefined =>
@@ -80,7 +80,7 @@ function schedule(member: MemberPort, name: OperationName, handler: Handler): Ha
 
 /** Returns handlers that first wait for their caller's share of the main thread, or reject with OVERLOADED. */
 export const scheduled = <Handlers extends Partial<Record<OperationName, unknown>>>(
-  member: MemberPort,
+  member: StatusPort & LoadPort,
   handlers: Handlers,
 ): Handlers =>
   Object.fromEntries(

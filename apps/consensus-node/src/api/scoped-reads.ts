@@ -12,7 +12,7 @@ import {
   type WatchQuestion,
   watchRefusal,
 } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type MembershipPort, type SharedStatePort } from '../member/member-port';
 import { checkedRequest, checkProtocol, failed } from './state-refusals';
 
 // Applies the scope of a restricted client to the routes that read this member's state (Spec §17.7).
@@ -31,7 +31,7 @@ export const forbidden = (rule: string): ApiError => new ApiError(403, 'FORBIDDE
 
 /** Throws an ApiError unless the caller may ask a question whose field `reader` has the value `named`. */
 export function checkNamedReader(
-  { committee }: Pick<MemberPort, 'committee'>,
+  { committee }: Pick<MembershipPort, 'committee'>,
   named: ReaderId,
   caller: ReaderId,
 ): void {
@@ -65,7 +65,7 @@ export function checkWatch(view: StateView, question: WatchQuestion): void {
 
 /** Executes a read on this member's state, exactly as if the reader had ordered it. Throws an ApiError if it fails. */
 export function readLocally<Op extends ReadOperation['op']>(
-  member: Pick<MemberPort, 'shared' | 'committee' | 'now'>,
+  member: SharedStatePort,
   reader: ReaderId,
   op: Op,
   fields: object = {},

@@ -11,7 +11,7 @@ import {
   type StateOperationName,
   type UnorderedRead,
 } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type GuardsPort, type OrderingPort, type PeersPort } from '../member/member-port';
 import { type OrderedFields, orderState } from './order-state';
 import { reachRevision } from './reached';
 import { ReadsApi } from './reads-api';
@@ -51,7 +51,7 @@ function conditionOf({ if_revision: requested }: Conditional, { header }: Call):
 export class StateApi {
   private readonly reads: ReadsApi;
 
-  constructor(private readonly member: MemberPort) {
+  constructor(private readonly member: OrderingPort & PeersPort & GuardsPort) {
     this.reads = new ReadsApi(member);
   }
 

@@ -1,6 +1,6 @@
 import { type OPERATIONS, type OperationName } from '@concordat/api';
 import { type Handlers } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type GuardsPort, type OrderingPort, type PeersPort } from '../member/member-port';
 import { appHandlers } from './apps-api';
 import { AttestedApi } from './attested-api';
 import { ClientViews } from './client-views';
@@ -21,7 +21,10 @@ export type StateCallName = {
 }[OperationName];
 
 /** Returns the handlers of the shared-state operations. */
-export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'submit'>): Handlers<StateCallName> {
+export function stateHandlers(
+  member: OrderingPort & PeersPort & GuardsPort,
+  proposals: Pick<NodeApi, 'submit'>,
+): Handlers<StateCallName> {
   const [state, views, attested] = [new StateApi(member), new StateViews(member), new AttestedApi(member, proposals)];
   const reads = new ReadsApi(member);
   const keepAlives = new KeepAliveApi(member);

@@ -9,10 +9,10 @@ import {
   type StateView,
 } from '@concordat/shared-state';
 import { invalidFields } from '@concordat/service';
-import { type MemberPort } from '../member/member-port';
+import { type MembershipPort } from '../member/member-port';
 
 /** Throws an ApiError if the swarm's protocol has no shared state. */
-export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): void {
+export function checkProtocol({ committee }: MembershipPort): void {
   if (supports(committee.table, 'sharedState')) return;
   throw new ApiError(
     400,
@@ -22,11 +22,7 @@ export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): voi
 }
 
 /** Throws an ApiError if the swarm's protocol lacks a feature. `subject` names it for the caller, in the plural. */
-export function requireProtocol(
-  { committee }: Pick<MemberPort, 'committee'>,
-  feature: ProtocolFeature,
-  subject: string,
-): void {
+export function requireProtocol({ committee }: MembershipPort, feature: ProtocolFeature, subject: string): void {
   const protocol = protocolOf(committee.table);
   if (supports(protocol, feature)) return;
   throw new ApiError(

@@ -1,6 +1,6 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
 import { answerBytes, BOUNDS, type Claim, type StateView } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type SharedStatePort } from '../member/member-port';
 import { checkedScope, type ReaderId } from './scoped-reads';
 import { checkProtocol } from './state-refusals';
 
@@ -8,7 +8,7 @@ type Lock = AnswerOf<'explain_lock'>['lock'];
 
 /** Reports locks, leases and usage from this member's local state, for display. All methods throw ApiErrors. */
 export class StateViews {
-  constructor(private readonly member: Pick<MemberPort, 'shared' | 'committee' | 'now'>) {}
+  constructor(private readonly member: SharedStatePort) {}
 
   pendingChanges({ after }: InputOf<'list_changes'>): AnswerOf<'list_changes'> {
     const { revision, operatorChanges } = this.view;

@@ -14,7 +14,7 @@ import {
 import { type Connectivity, type Link, type MemberView } from '@concordat/gateway';
 import { type DecisionStatistics } from '@concordat/storage';
 import { type DiskReport } from '../disk/member-disk';
-import { type MemberPort } from '../member/member-port';
+import { type DiagnosticsPort, type LogPort, type SharedStatePort } from '../member/member-port';
 import { stateBytesMax } from '../member/memory-budget';
 import { timeProblems } from '../member/time-problems';
 import { brokerProblemOf, ownView, whyIdle } from '../member/unready';
@@ -37,13 +37,13 @@ const nextEpoch = ({ next }: ReplicaState): ClusterStatus['next_epoch'] =>
         table: toBase64Url(encodeEpochTable(next)),
       };
 
-function statusOf(member: MemberPort): ClusterStatus['status'] {
+function statusOf(member: DiagnosticsPort): ClusterStatus['status'] {
   const { health } = member.swarm();
   return health === 'healthy' && timeProblems(member).length > 0 ? 'degraded' : health;
 }
 
 /** Builds the response of `get_health`. */
-export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
+export function healthAnswer(member: LogPort & DiagnosticsPort): AnswerOf<'get_health'> {
   const { committee, nodeId } = member;
   const state = member.state();
   const swarm = member.swarm();
@@ -83,7 +83,10 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
 }
 
 /** Builds the response of `get_cluster_status`: the swarm as this member sees it. */
-export function clusterStatusAnswer(member: MemberPort, reader: ReaderId): ClusterStatus {
+export function clusterStatusAnswer(
+  member: SharedStatePort & LogPort & DiagnosticsPort,
+  reader: ReaderId,
+): ClusterStatus {
   const { committee } = member;
   const state = member.state();
   const swarm = member.swarm();

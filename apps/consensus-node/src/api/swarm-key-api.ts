@@ -12,7 +12,7 @@ import {
 } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { type Sequence, toBase64Url } from '@concordat/protocol';
-import { type MemberPort } from '../member/member-port';
+import { type KeysPort, type LoadPort, type LogPort, type MembershipPort } from '../member/member-port';
 import { type SwarmSignature, type SwarmStatement } from '../swarm-key/swarm-keys';
 import { prunedProposal, unknownProposal } from './refusals';
 
@@ -20,7 +20,7 @@ const unknownSequence = (message: string): ApiError => new ApiError(404, 'UNKNOW
 
 /** The operations on the swarm key, of which each member holds a share (Spec §9.9). */
 export class SwarmKeyApi {
-  constructor(private readonly member: MemberPort) {}
+  constructor(private readonly member: MembershipPort & LoadPort & LogPort & KeysPort) {}
 
   /** Returns this epoch's swarm key with its certificate. Throws an ApiError if there is no key yet. */
   key(): SwarmKeyJson {
@@ -112,7 +112,7 @@ export class SwarmKeyApi {
     return new ApiError(503, 'TOO_FEW_PARTS', message, { have, need, signed_by: from });
   }
 
-  private progress(): NonNullable<MemberPort['swarmKeys']['progress']> {
+  private progress(): NonNullable<KeysPort['swarmKeys']['progress']> {
     const { progress } = this.member.swarmKeys;
     if (progress !== undefined) return progress;
     throw new ApiError(404, 'NO_SWARM_KEY', 'this swarm has no swarm key, because its genesis does not enable one');

@@ -3,7 +3,7 @@ import { ticketReceipt } from '@concordat/client/internal';
 import { invalidFields } from '@concordat/service';
 import { canonicalArguments, type Ticket } from '@concordat/shared-state';
 import { resultCost, SIGNATURES_COST } from '../load/costs';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { deletedTicket } from './deleted-ticket';
 import { orderAsk } from './order-ask';
 import { reachRevision } from './reached';
@@ -35,7 +35,7 @@ function argumentsText(input: unknown): string | undefined {
  */
 export class TicketsApi {
   constructor(
-    private readonly member: MemberPort,
+    private readonly member: OrderingPort,
     private readonly state: Pick<StateApi, 'order'>,
   ) {}
 

@@ -12,7 +12,7 @@ import type { BallotView } from '@concordat/modules';
 import { type Millis } from '@concordat/protocol';
 import { proposerOf, type SettledRequest } from '@concordat/gateway';
 import { TURN_MS } from '../ballots/member-ballots';
-import { type MemberPort } from '../member/member-port';
+import { type KeysPort, type StatusPort } from '../member/member-port';
 import { BallotsApi } from './ballots-api';
 import { WAIT_SLACK_MS } from './proposed';
 import { notSupported, prunedProposal, stopping } from './refusals';
@@ -38,7 +38,7 @@ const isApproved = ({ question, casts }: BallotView): boolean =>
  */
 export class Unanimity {
   constructor(
-    private readonly member: MemberPort,
+    private readonly member: StatusPort & KeysPort,
     private readonly ballots: BallotsApi,
   ) {}
 

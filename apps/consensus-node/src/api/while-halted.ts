@@ -1,5 +1,5 @@
 import { ApiError, type OperationName } from '@concordat/api';
-import { type MemberPort } from '../member/member-port';
+import { type StatusPort } from '../member/member-port';
 
 /** The operations that diagnosis and `operator snapshot save` need. None of them signs anything. */
 const SERVED: ReadonlySet<OperationName | undefined> = new Set([
@@ -25,7 +25,7 @@ const STORED_DECISIONS: ReadonlySet<OperationName | undefined> = new Set([
  * Throws an ApiError if the member has halted and no longer serves the operation. The code is NO_QUORUM, because the
  * clients of all releases then know that the call had no effect, and try another member.
  */
-export function checkNotHalted({ halt }: Pick<MemberPort, 'halt'>, name?: OperationName): void {
+export function checkNotHalted({ halt }: StatusPort, name?: OperationName): void {
   if (halt === undefined || SERVED.has(name) || (STORED_DECISIONS.has(name) && !halt.wasExecuted)) return;
   throw new ApiError(503, 'NO_QUORUM', halt.message);
 }

@@ -8,11 +8,11 @@ import {
   whyWaiting,
 } from '@concordat/gateway';
 import { millis } from '@concordat/protocol';
-import { type MemberPort } from '../member/member-port';
+import { type DiagnosticsPort, type TimePort } from '../member/member-port';
 
 const timerAnswer = (
   { timer, startedAt, lengthMs, runsOutInMs, isOwn }: AwaitedTimer,
-  member: MemberPort,
+  member: TimePort,
 ): AnswerOf<'explain_proposal'>['timer'] => ({
   timer,
   started_at: new Date(member.clock() - (member.monotonicMs() - startedAt)).toISOString(),
@@ -21,7 +21,7 @@ const timerAnswer = (
   is_own: isOwn,
 });
 
-function whyOf(found: Exclude<Found, PrunedRequest>, member: MemberPort): Why {
+function whyOf(found: Exclude<Found, PrunedRequest>, member: DiagnosticsPort): Why {
   if (found.status !== 'active') return whySettled(found, member.epochs.at(found.block.certificate.sequence));
   const { envelopeId, requestIndex, progress } = found;
   const { committee, self } = member;
@@ -49,7 +49,7 @@ function whyOf(found: Exclude<Found, PrunedRequest>, member: MemberPort): Why {
 }
 
 /** Builds the response of `explain_proposal` from this member's state. */
-export function whyAnswer(found: Exclude<Found, PrunedRequest>, member: MemberPort): AnswerOf<'explain_proposal'> {
+export function whyAnswer(found: Exclude<Found, PrunedRequest>, member: DiagnosticsPort): AnswerOf<'explain_proposal'> {
   const why = whyOf(found, member);
   return {
     proposal_id: found.proposalId,

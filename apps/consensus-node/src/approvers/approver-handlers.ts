@@ -8,7 +8,7 @@ import { scheduled } from '../api/scheduled';
 import { readerOf, readLocally } from '../api/scoped-reads';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { createJob } from '../load/member-load';
-import { type MemberPort } from '../member/member-port';
+import { type GuardsPort, type OrderingPort, type PeersPort } from '../member/member-port';
 import { Enrolment } from './enrolment';
 import { relayVote } from './relay-vote';
 import { type Sessions } from './sessions';
@@ -18,7 +18,7 @@ type PageHandlers = ApproverPage['handlers'];
 type PublicName = 'check_invitation' | 'enrol_passkey' | 'begin_sign_in' | 'sign_in';
 
 interface Parts {
-  readonly member: MemberPort;
+  readonly member: OrderingPort & PeersPort & GuardsPort;
   readonly identity: Pick<SwarmIdentity, 'genesis' | 'keys'>;
   readonly access: Pick<MemberAccess, 'checkCaughtUp'>;
   readonly sessions: Sessions;

@@ -13,7 +13,7 @@ import {
 } from '@concordat/shared-state';
 import { orderState } from '../api/order-state';
 import { type SwarmIdentity } from '../identity/read-swarm';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { challengeOf, challengeTokenIn, createLabel, createUserHandle, invalidPasskey, PROMPT_MS } from './ceremony';
 
 /** How long the repetition of a successful enrolment starts a session. */
@@ -41,7 +41,7 @@ export class Enrolment {
   private readonly attempts = new Map<string, Attempt>();
 
   constructor(
-    private readonly member: MemberPort,
+    private readonly member: OrderingPort,
     private readonly identity: Pick<SwarmIdentity, 'genesis' | 'keys'>,
   ) {}
 

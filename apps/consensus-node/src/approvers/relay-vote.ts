@@ -5,7 +5,7 @@ import { assertionProblem, FAILURE_MESSAGES, type PasskeyVote, voteChallenge } f
 import { orderState } from '../api/order-state';
 import { forbidden, readLocally } from '../api/scoped-reads';
 import { checkedRequest, failed } from '../api/state-refusals';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { invalidPasskey } from './ceremony';
 
 /**
@@ -13,7 +13,7 @@ import { invalidPasskey } from './ceremony';
  * be able to order anything. Rejects with an ApiError.
  */
 export async function relayVote(
-  member: MemberPort,
+  member: OrderingPort,
   id: string,
   request: InputOf<'submit_passkey_vote'>,
 ): Promise<AnswerOf<'submit_passkey_vote'>> {

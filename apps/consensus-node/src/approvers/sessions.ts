@@ -3,7 +3,7 @@ import { type AnswerOf, ApiError } from '@concordat/api';
 import { TaggedTokens } from '@concordat/crypto';
 import { type Access, bearerOf, type Caller } from '@concordat/service';
 import { type MemberAccess } from '../access/member-access';
-import { type MemberPort } from '../member/member-port';
+import { type TimePort } from '../member/member-port';
 
 export const SESSION_MS = 30 * 60_000;
 
@@ -12,7 +12,7 @@ export class ExpiringTokens {
   private readonly tokens = new TaggedTokens(randomBytes(32), []);
 
   constructor(
-    private readonly clock: Pick<MemberPort, 'monotonicMs'>,
+    private readonly clock: TimePort,
     private readonly lifeMs: number,
   ) {}
 
@@ -32,7 +32,7 @@ export class Sessions implements Access {
   private readonly tokens: ExpiringTokens;
 
   constructor(
-    clock: Pick<MemberPort, 'monotonicMs'>,
+    clock: TimePort,
     private readonly access: Pick<MemberAccess, 'byPasskey'>,
   ) {
     this.tokens = new ExpiringTokens(clock, SESSION_MS);

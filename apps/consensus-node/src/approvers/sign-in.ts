@@ -1,6 +1,6 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { fullName } from '@concordat/shared-state';
-import { type MemberPort } from '../member/member-port';
+import { type LoadPort, type SharedStatePort } from '../member/member-port';
 import { challengeOf, challengeTokenIn, invalidPasskey, nameInUserHandle, PROMPT_MS } from './ceremony';
 import { ExpiringTokens } from './sessions';
 
@@ -24,7 +24,7 @@ export class SignIn {
   /** The serial number of each name's last accepted challenge. Only a valid signature changes it. */
   private readonly lastUsed = new Map<string, number>();
 
-  constructor(private readonly member: MemberPort) {
+  constructor(private readonly member: LoadPort & SharedStatePort) {
     this.challenges = new ExpiringTokens(member, CHALLENGE_MS);
   }
 

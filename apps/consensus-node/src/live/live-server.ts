@@ -11,7 +11,7 @@ import { type RelayApi } from '../api/relay-api';
 import { DEFAULT_EVENTS } from '../events/frames';
 import { createJob } from '../load/member-load';
 import { PartySlots } from '../load/party-slots';
-import { type MemberPort } from '../member/member-port';
+import { type LogPort, type OrderingPort } from '../member/member-port';
 import { checkedSubscription, Conversation, type ConversationPorts, type Rights } from './conversation';
 import { FrameCounts } from './frame-counts';
 import { Pace } from './pace';
@@ -20,7 +20,7 @@ import { type Channel, Subscriber } from './subscriber';
 
 /** The options of LiveServer. */
 export interface LiveServerOptions {
-  readonly member: MemberPort;
+  readonly member: OrderingPort & LogPort;
   readonly api: NodeApi;
   readonly relay: RelayApi;
   readonly calls: ConversationPorts['calls'];

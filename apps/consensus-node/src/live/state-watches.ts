@@ -7,7 +7,7 @@ import { leaving } from '../api/refusals';
 import { checkWatch, type ReaderId } from '../api/scoped-reads';
 import { checkedRequest, checkProtocol, compactedError } from '../api/state-refusals';
 import { createJob } from '../load/member-load';
-import { type MemberPort } from '../member/member-port';
+import { type OrderingPort } from '../member/member-port';
 import { type Subscriber } from './subscriber';
 
 /** The maximum number of watches per connection. */
@@ -27,7 +27,7 @@ export const unwatchRequest = fields({ watch_id: integer(1) });
 
 /** The dependencies of StateWatches. */
 export interface WatchPorts {
-  readonly member: MemberPort;
+  readonly member: OrderingPort;
   readonly source?: CallSource;
   readonly reader?: ReaderId;
   readonly subscriber: Pick<Subscriber, 'sendFrame' | 'sendInOrder'>;

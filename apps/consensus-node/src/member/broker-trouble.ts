@@ -1,6 +1,6 @@
 import { pacedFor, type ReplicaConfig, silenceMaxMs } from '@concordat/consensus';
 import { type NatsBus, ServerWatch, type ServerWatchOptions, type Trouble } from '@concordat/nats';
-import { type MemberPort } from './member-port';
+import { type StatusPort } from './member-port';
 import { surveyServers } from './server-survey';
 
 /** A snapshot of a member's progress. */
@@ -34,7 +34,7 @@ export function troubleOf({ reachesQuorum, hasAdvanced, hasWork, isWorkReported 
  */
 const WORK_MEMORY_MS = 2_000;
 
-type Member = Pick<MemberPort, 'nodeId' | 'committee' | 'genesis' | 'state' | 'swarm' | 'monotonicMs' | 'isLeaving'> & {
+type Member = StatusPort & {
   /** When another member last listed waiting envelopes in its heartbeat. */
   readonly workReportedMs: number;
 };

@@ -11,12 +11,12 @@ import { MemberDisk } from '../disk/member-disk';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type OrderRequest } from '../requests/order-request';
 import { type MemberOptions } from './member-options';
-import { type MemberPort } from './member-port';
+import { type SharedStatePort, type StatusPort } from './member-port';
 import { absentBecause } from './unready';
 
 /** Builds the component that limits the member's disk use. `onDropped` is called after decisions were deleted. */
 export function buildDisk(
-  member: MemberPort,
+  member: StatusPort & SharedStatePort,
   { folder, retention, settings, metrics, logger, onHalted }: MemberOptions,
   order: OrderRequest,
   onDropped: () => void,

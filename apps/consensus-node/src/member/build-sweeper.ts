@@ -2,7 +2,7 @@ import { ClientSweeper, type SweeperPorts } from '@concordat/gateway';
 import { asciiBytes, supports } from '@concordat/protocol';
 import { encodeStateRequest } from '@concordat/shared-state';
 import { type OrderRequest } from '../requests/order-request';
-import { type MemberPort } from './member-port';
+import { type StatusPort } from './member-port';
 import { ownView } from './unready';
 
 const STATE_TICK = encodeStateRequest({ op: 'tick' });
@@ -12,14 +12,9 @@ const STATE_TICK = encodeStateRequest({ op: 'tick' });
  */
 const GENERAL_TICK = asciiBytes('{"concordat":"tick"}');
 
-type SweptMember = Pick<
-  MemberPort,
-  'nodeId' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'self' | 'now' | 'monotonicMs'
->;
-
 /** Builds the component that removes expired clients from the table in which the members track clients' nonces. */
 export function buildSweeper(
-  member: SweptMember,
+  member: StatusPort,
   order: OrderRequest,
   expiredClients: SweeperPorts['expiredClients'],
 ): ClientSweeper {

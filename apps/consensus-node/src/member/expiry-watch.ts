@@ -1,6 +1,6 @@
 import { type Problem } from '@concordat/service';
 import { EXPIRY_NOTICE_DAYS, expiresSoon, fullName } from '@concordat/shared-state';
-import { type MemberPort } from './member-port';
+import { type SharedStatePort } from './member-port';
 
 const PAGE_INTERVAL_MS = 5_000;
 
@@ -15,7 +15,7 @@ export class ExpiryWatch {
   private nextPageAt = 0;
 
   constructor(
-    private readonly member: Pick<MemberPort, 'nodeId' | 'shared' | 'now'>,
+    private readonly member: SharedStatePort,
     private readonly logger: { warn(fields: object, message: string): void },
   ) {}
 

@@ -1,7 +1,7 @@
 import { type Bus } from '@concordat/nats';
 import { subjectsOf, utf8Bytes, utf8Text } from '@concordat/protocol';
 import { type Problem } from '@concordat/service';
-import { type MemberPort } from './member-port';
+import { type StatusPort } from './member-port';
 
 /** How long a peer must be unreachable before the first request to it, and the interval between requests. */
 export const REQUEST_INTERVAL_MS = 3_000;
@@ -9,8 +9,6 @@ const REQUEST_TIMEOUT_MS = 2_000;
 /** The maximum number of requests per periodic check. */
 const REQUESTS_MAX = 4;
 const SWARM_ID = /^[0-9a-f]{64}$/;
-
-type Member = Pick<MemberPort, 'nodeId' | 'swarmId' | 'genesis' | 'swarm' | 'monotonicMs'>;
 
 interface Peer {
   dueMs: number;
@@ -29,7 +27,7 @@ export class GenesisWatch {
   private peers = new Map<string, Peer>();
 
   constructor(
-    private readonly member: Member,
+    private readonly member: StatusPort,
     private readonly bus: Pick<Bus, 'request' | 'status'>,
   ) {}
 

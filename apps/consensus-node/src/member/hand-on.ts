@@ -1,10 +1,8 @@
 import { type View } from '@concordat/protocol';
-import { type MemberPort } from './member-port';
-
-type Member = Pick<MemberPort, 'committee' | 'self' | 'state' | 'swarm'>;
+import { type StatusPort } from './member-port';
 
 /** Returns whether this member is the leader and has not requested a view change. */
-function isAwaited(member: Pick<MemberPort, 'self' | 'state'>): boolean {
+function isAwaited(member: StatusPort): boolean {
   const { leader, view, promisedView } = member.state();
   return leader === member.self && promisedView === view;
 }
@@ -13,7 +11,7 @@ function isAwaited(member: Pick<MemberPort, 'self' | 'state'>): boolean {
  * Returns whether this member is the leader and the other members can continue under the next leader. HotStuff needs no
  * handover, because its leader rotates every two views.
  */
-export function canHandOn(member: Member): boolean {
+export function canHandOn(member: StatusPort): boolean {
   const { committee, self } = member;
   if (committee.table.engine !== 'pbft' || !isAwaited(member)) return false;
   const { connectivity } = member.swarm();
@@ -47,7 +45,7 @@ export class Regroup {
   private beganMs = -Infinity;
 
   constructor(
-    private readonly member: Member,
+    private readonly member: StatusPort,
     /** The monotonic clock. */
     private readonly monotonicMs: () => number,
   ) {}

@@ -7,7 +7,7 @@ import { type RetentionLimits } from '../disk/retention-limits';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type MemberLogger } from '../telemetry/member-log';
 import { type ProposalTraces } from '../telemetry/proposal-traces';
-import { type MemberPort, type SubscriptionState } from './member-port';
+import { type DiagnosticsPort, type SubscriptionState } from './member-port';
 
 /** Injection token of the MemberOptions. */
 export const MEMBER_OPTIONS = Symbol('member options');
@@ -20,7 +20,7 @@ export interface MemberOptions {
   readonly retention: RetentionLimits;
   readonly bus: Bus;
   readonly subscriptions: SubscriptionState;
-  readonly problems: MemberPort['problems'];
+  readonly problems: DiagnosticsPort['problems'];
   readonly metrics: NodeMetrics;
   readonly logger: MemberLogger;
   /** Records traces of proposals. Undefined if tracing is disabled. */

@@ -73,109 +73,38 @@ export interface SubscriptionState {
   isServing(): boolean;
 }
 
-/** The interface through which the API handlers use their member. */
-export interface MemberPort {
+/** The identity of the member and its swarm, and the members of each epoch. */
+export interface MembershipPort {
   readonly nodeId: NodeId;
+  readonly swarmId: Digest;
+  readonly genesis: Genesis;
+  /** The epochs that this member knows. */
+  readonly epochs: Epochs;
   /** The committee of the current epoch. */
   readonly committee: Committee;
   /** This member's index in the committee, or OBSERVER if it is not listed. */
   readonly self: MemberIndex;
-  /** The epochs that this member knows. */
-  readonly epochs: Epochs;
-  readonly genesis: Genesis;
-  readonly swarmId: Digest;
-  readonly gateway: Pick<Gateway, 'propose' | 'submit'>;
-  readonly proposals: Pick<Proposals, 'executionOf' | 'onEnded' | 'hasRoomForWaiter' | 'estimatedMs'>;
-  readonly lookup: Pick<ProposalLookup, 'find' | 'executionOf' | 'oldestWaiting'>;
-  readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;
-  readonly memory: MemoryBounds;
-  readonly quotas: { readonly room: TicketRoom | undefined };
-  readonly decisions: DecisionsView & {
-    /** The member has pruned all decisions below this sequence. */
-    readonly firstSequence: number;
-    readonly statistics: DecisionStatistics;
-    /** The ranges of decisions that this member lacks. */
-    readonly gaps: readonly Gap[];
-    /**
-     * Reads the decisions in a range, up to the first gap. Returns as many as fit in `bytesMax` in their stored form,
-     * and at least one.
-     */
-    read(from: number, through: number, bytesMax: number): Promise<readonly DecisionRecord[]>;
-  };
+}
+
+/** The member's clocks. */
+export interface TimePort {
   /** Returns the time from which deadlines are counted: the later of the local clock and log time (Spec §6.3). */
   now(): Millis;
-  /**
-   * A decided proposal whose certificate carries the current log time. Clients use that certificate as proof of the log
-   * time.
-   */
-  readonly timeOrigin: Pick<LogTimeOrigin, 'proposal'>;
   /** Returns the machine's uncorrected wall clock, in milliseconds since 1970. Use it for timestamps. */
   clock(): Millis;
   /** Returns the monotonic time. Use it for timeouts. */
   monotonicMs(): number;
+}
+
+/** The progress of the member and its swarm, and whether the member participates. */
+export interface StatusPort extends MembershipPort, TimePort {
   state(): ReplicaState;
-  /** Returns the evidence of misbehaviour that this member stores. */
-  evidence(): readonly Evidence[];
-  /** Returns the heads (size and Merkle root) of the audit logs, as ordered by the members. */
-  logHeads(): LogHeadsView;
-  /** Returns the latest stable checkpoint in the current epoch, or undefined before the first. */
-  stableCheckpoint(): CheckpointCertificate | undefined;
-  /** Returns the newest state of this member that a certificate or the genesis proves. */
-  snapshotBase(): SnapshotBase | undefined;
-  /** The events for watchers of this member. */
-  readonly live: LiveEvents;
-  /**
-   * Relays another member's signed message if it is valid and of one of these kinds. Otherwise returns the rejection.
-   */
-  relay(message: Uint8Array, kinds: readonly MessageKind[]): Rejection | undefined;
-  /** Returns the envelope with this id if it is waiting in the pool. */
-  waitingEnvelope(id: Digest): Envelope | undefined;
   /** Returns the status of the swarm as this member sees it, accurate to about one heartbeat. */
   swarm(): SwarmView;
   /** See `SwarmWatch.reachesQuorum`. */
   reachesQuorum(): boolean;
-  views(): ViewCounts;
-  /**
-   * Returns the fraction of recent sequences that were decided on the fast path. Undefined until this process has
-   * decided a sequence.
-   */
-  fastPathShare(): number | undefined;
-  oldestWait(): OldestWait;
-  /** Resolves with true once the member is in this epoch or a later one, or with false if `untilMs` passes first. */
-  epochBegun(epoch: Epoch, untilMs: number): Promise<boolean>;
-  /** Returns the number of requests decided up to a sequence, or undefined if the sequence is too old. */
-  decidedUpTo(sequence: number): number | undefined;
-  /** This member's share of the swarm key. */
-  readonly swarmKeys: Pick<SwarmKeys, 'progress' | 'publicShares' | 'partOf' | 'sign' | 'checkpoints'>;
-  /** Forwards a message, certificate or piece of evidence to a validator. */
-  readonly askValidator: AskValidator;
-  /** Forwards a request for the security status to an orchestrator. */
-  readonly askOrchestrator: AskOrchestrator;
-  /** The nodes that have registered as observers. */
-  readonly observers: Pick<ObserverList, 'all'>;
-  /** This member's work on ballots. */
-  readonly ballots: Pick<MemberBallots, 'log' | 'keyed' | 'hasRoomForVote' | 'verify' | 'count' | 'countOf' | 'ended'>;
-  /** This member's access to the shared state: keys, leases, locks and tickets. */
-  readonly shared: Pick<
-    MemberState,
-    'hasStopped' | 'look' | 'view' | 'resultsOf' | 'leftMs' | 'until' | 'stable' | 'attesters'
-  >;
-  /** Limits and shares the work that callers cause. */
-  readonly load: MemberLoad;
-  /** Answers reads without ordering them. */
-  readonly reads: UnorderedReads;
-  /** Renews leases without ordering the renewals. */
-  readonly keepAlives: KeepAlives;
-  /** Confirms the current epoch to clients. */
-  readonly confirmations: EpochConfirmations;
-  /** Handles the commands of guards and operators. */
-  readonly control: Pick<Control, 'obey' | 'admits'>;
-  /** Records traces of proposals. Undefined if tracing is disabled. */
-  readonly traces?: Pick<ProposalTraces, 'answered'> | undefined;
   /** The state of this member's subscriptions at the broker. */
   readonly subscriptions: SubscriptionState;
-  /** Returns the conditions that an operator must correct. */
-  readonly problems: () => readonly Problem[];
   /**
    * Resolves once everything that the broker had queued for this member has arrived. Rejects if the broker does not
    * respond.
@@ -190,6 +119,123 @@ export interface MemberPort {
   readonly isLeaving: boolean;
   /** Set once the execution of a batch has failed. `isLeaving` is then true as well. */
   readonly halt?: ExecutionHalt | undefined;
+}
+
+/** The limits on callers' work. */
+export interface LoadPort {
+  /** Limits and shares the work that callers cause. */
+  readonly load: MemberLoad;
+}
+
+/** The shared state, as the member has executed it. */
+export interface SharedStatePort extends MembershipPort, TimePort {
+  /** This member's access to the shared state: keys, leases, locks and tickets. */
+  readonly shared: Pick<
+    MemberState,
+    'hasStopped' | 'look' | 'view' | 'resultsOf' | 'leftMs' | 'until' | 'stable' | 'attesters'
+  >;
+}
+
+/** Everything that a handler needs to admit a request, submit it, and wait for its result. */
+export interface OrderingPort extends StatusPort, LoadPort, SharedStatePort {
+  readonly gateway: Pick<Gateway, 'propose' | 'submit'>;
+  readonly proposals: Pick<Proposals, 'executionOf' | 'onEnded' | 'hasRoomForWaiter' | 'estimatedMs'>;
+  /** Resolves with true once the member is in this epoch or a later one, or with false if `untilMs` passes first. */
+  epochBegun(epoch: Epoch, untilMs: number): Promise<boolean>;
   /** The estimated time to decide a proposal. It is used only until this process has measured a real decision. */
   readonly expectedMs: number;
+  /** Records traces of proposals. Undefined if tracing is disabled. */
+  readonly traces?: Pick<ProposalTraces, 'answered'> | undefined;
 }
+
+/** The decisions, checkpoints and evidence that the member has, and their events. */
+export interface LogPort {
+  readonly decisions: DecisionsView & {
+    /** The member has pruned all decisions below this sequence. */
+    readonly firstSequence: number;
+    readonly statistics: DecisionStatistics;
+    /** The ranges of decisions that this member lacks. */
+    readonly gaps: readonly Gap[];
+    /**
+     * Reads the decisions in a range, up to the first gap. Returns as many as fit in `bytesMax` in their stored form,
+     * and at least one.
+     */
+    read(from: number, through: number, bytesMax: number): Promise<readonly DecisionRecord[]>;
+  };
+  readonly lookup: Pick<ProposalLookup, 'find' | 'executionOf' | 'oldestWaiting'>;
+  /** The events for watchers of this member. */
+  readonly live: LiveEvents;
+  /** Returns the heads (size and Merkle root) of the audit logs, as ordered by the members. */
+  logHeads(): LogHeadsView;
+  /** Returns the latest stable checkpoint in the current epoch, or undefined before the first. */
+  stableCheckpoint(): CheckpointCertificate | undefined;
+  /** Returns the newest state of this member that a certificate or the genesis proves. */
+  snapshotBase(): SnapshotBase | undefined;
+  /** Returns the evidence of misbehaviour that this member stores. */
+  evidence(): readonly Evidence[];
+}
+
+/** The calls that the member serves together with other members, without ordering them. */
+export interface PeersPort {
+  /** Answers reads without ordering them. */
+  readonly reads: UnorderedReads;
+  /** Renews leases without ordering the renewals. */
+  readonly keepAlives: KeepAlives;
+  /** Confirms the current epoch to clients. */
+  readonly confirmations: EpochConfirmations;
+  /**
+   * Relays another member's signed message if it is valid and of one of these kinds. Otherwise returns the rejection.
+   */
+  relay(message: Uint8Array, kinds: readonly MessageKind[]): Rejection | undefined;
+}
+
+/** The member's work with threshold keys. */
+export interface KeysPort {
+  /** This member's share of the swarm key. */
+  readonly swarmKeys: Pick<SwarmKeys, 'progress' | 'publicShares' | 'partOf' | 'sign' | 'checkpoints'>;
+  /** This member's work on ballots. */
+  readonly ballots: Pick<MemberBallots, 'log' | 'keyed' | 'hasRoomForVote' | 'verify' | 'count' | 'countOf' | 'ended'>;
+}
+
+/** The member's contact with the guards. */
+export interface GuardsPort {
+  /** Handles the commands of guards and operators. */
+  readonly control: Pick<Control, 'obey' | 'admits'>;
+  /** Forwards a message, certificate or piece of evidence to a validator. */
+  readonly askValidator: AskValidator;
+  /** Forwards a request for the security status to an orchestrator. */
+  readonly askOrchestrator: AskOrchestrator;
+}
+
+/** The details with which the member explains its health, and the delay of a request. */
+export interface DiagnosticsPort extends StatusPort {
+  /** Returns the conditions that an operator must correct. */
+  readonly problems: () => readonly Problem[];
+  readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;
+  readonly memory: MemoryBounds;
+  readonly quotas: { readonly room: TicketRoom | undefined };
+  /** The nodes that have registered as observers. */
+  readonly observers: Pick<ObserverList, 'all'>;
+  /**
+   * A decided proposal whose certificate carries the current log time. Clients use that certificate as proof of the log
+   * time.
+   */
+  readonly timeOrigin: Pick<LogTimeOrigin, 'proposal'>;
+  views(): ViewCounts;
+  /**
+   * Returns the fraction of recent sequences that were decided on the fast path. Undefined until this process has
+   * decided a sequence.
+   */
+  fastPathShare(): number | undefined;
+  oldestWait(): OldestWait;
+  /** Returns the envelope with this id if it is waiting in the pool. */
+  waitingEnvelope(id: Digest): Envelope | undefined;
+  /** Returns the number of requests decided up to a sequence, or undefined if the sequence is too old. */
+  decidedUpTo(sequence: number): number | undefined;
+}
+
+/**
+ * All roles of a member. Only code that assembles the handlers takes this type. A handler declares the roles that it
+ * uses, such as `MembershipPort & LogPort`.
+ */
+export interface MemberPort extends OrderingPort, LogPort, PeersPort, KeysPort, GuardsPort, DiagnosticsPort {}

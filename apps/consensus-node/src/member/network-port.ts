@@ -20,7 +20,7 @@ import { type Done, type NetworkPort, type ReplicaHost } from '@concordat/replic
 import { type LocalSettings } from '../config/settings';
 import { type TrafficCounts } from '../telemetry/counts';
 import { type MemberRuntime } from './epoch-runtime';
-import { type MemberPort } from './member-port';
+import { type PeersPort } from './member-port';
 
 /** The size limit of the subject cache. It exceeds the number of subjects that the largest swarm uses. */
 const NAMES_MAX = 16_384;
@@ -188,7 +188,7 @@ interface Relaying extends Pick<ReplicaHost, 'receive'> {
  * members and to this member.
  */
 export const createRelay =
-  (network: Pick<BusNetwork, 'relay'>, host: Relaying): MemberPort['relay'] =>
+  (network: Pick<BusNetwork, 'relay'>, host: Relaying): PeersPort['relay'] =>
   (bytes, kinds) => {
     const { messageVerifier, committee } = host.runtime;
     const message = messageVerifier.verify(bytes);

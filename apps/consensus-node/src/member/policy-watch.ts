@@ -1,6 +1,6 @@
 import { type Problem } from '@concordat/service';
 import { canBeGranted, keysOf, type Policy, unmetRules } from '@concordat/shared-state';
-import { type MemberPort } from './member-port';
+import { type SharedStatePort } from './member-port';
 
 const STEP_INTERVAL_MS = 5_000;
 /** These limits keep one step from delaying consensus. */
@@ -17,7 +17,7 @@ export class PolicyWatch {
   private nextStepAt = 0;
 
   constructor(
-    private readonly member: Pick<MemberPort, 'shared' | 'now'>,
+    private readonly member: SharedStatePort,
     private readonly logger: { warn(fields: object, message: string): void },
   ) {}
 

@@ -8,7 +8,7 @@ import {
   sharesOfMembers,
   shareUse,
 } from '@concordat/shared-state';
-import { type MemberPort, type TicketRoom } from './member-port';
+import { type SharedStatePort, type TicketRoom } from './member-port';
 
 const PAGE_INTERVAL_MS = 5_000;
 /** The alerts ShareNearlyFull and QuotaNearlyFull have the same threshold. */
@@ -46,7 +46,7 @@ export class QuotaWatch {
   private nextPageAt = 0;
 
   constructor(
-    private readonly member: Pick<MemberPort, 'nodeId' | 'shared' | 'committee' | 'now'>,
+    private readonly member: SharedStatePort,
     private readonly logger: { warn(fields: object, message: string): void },
   ) {}
 

@@ -5,31 +5,15 @@ import { LOAD_RESOURCES, MEMBER_STATES, type NodeMetrics } from '@concordat/tele
 import { sharesOfMembers } from '@concordat/shared-state';
 import { type TrafficCounts } from '../telemetry/counts';
 import { type PhaseClock } from '../telemetry/phase-clock';
-import { type MemberPort } from './member-port';
+import { type DiagnosticsPort, type LoadPort, type SharedStatePort } from './member-port';
 import { logTimeAheadMs } from './time-problems';
 import { unreadyBecause } from './unready';
 
 /** The parts of a member from which the gauges are sampled. */
-export interface SampledMember extends Pick<
-  MemberPort,
-  | 'nodeId'
-  | 'subscriptions'
-  | 'willStop'
-  | 'isLeaving'
-  | 'halt'
-  | 'state'
-  | 'swarm'
-  | 'committee'
-  | 'self'
-  | 'now'
-  | 'load'
-  | 'clock'
-  | 'oldestWait'
-> {
+export interface SampledMember extends DiagnosticsPort, LoadPort, SharedStatePort {
   /** The number of messages and envelopes that wait to be processed. */
   readonly waiting: number;
   readonly ballots: { readonly log: BallotsView | undefined };
-  readonly shared: Pick<MemberPort['shared'], 'view'>;
 }
 
 /** The traffic and phase counters from which metrics are sampled, and the size limits of the pool. */

@@ -1,8 +1,6 @@
 import { type Findings, isAnswered, linkedServers, type Probes, type Survey } from '@concordat/nats';
 import { subjectsOf } from '@concordat/protocol';
-import { type MemberPort } from './member-port';
-
-type Member = Pick<MemberPort, 'nodeId' | 'committee' | 'genesis'>;
+import { type MembershipPort } from './member-port';
 
 /**
  * Scores each NATS server by the number of servers with which it can exchange votes. Servers that are linked to the
@@ -14,7 +12,7 @@ export function scoreLinks(links: ReadonlyMap<string, readonly string[]>, anchor
 }
 
 /** Scores each NATS server by the number of other members that respond through it. */
-async function surveyReach(member: Member, probes: Probes, current: string, survey: Survey): Promise<Findings> {
+async function surveyReach(member: MembershipPort, probes: Probes, current: string, survey: Survey): Promise<Findings> {
   const { nodeId, committee, genesis } = member;
   const subjects = subjectsOf(genesis.swarm);
   const links = await linkedServers(probes, [subjects.direct(nodeId, nodeId, 'status')]);
@@ -41,7 +39,7 @@ async function surveyReach(member: Member, probes: Probes, current: string, surv
 }
 
 /** Scores the NATS servers by whether test messages pass between them on the subjects of this member's votes. */
-async function surveyVotes(member: Member, probes: Probes, current: string, survey: Survey): Promise<Findings> {
+async function surveyVotes(member: MembershipPort, probes: Probes, current: string, survey: Survey): Promise<Findings> {
   const { nodeId, committee, genesis } = member;
   const subjects = subjectsOf(genesis.swarm);
   const voteSubjects =
@@ -62,7 +60,12 @@ async function surveyVotes(member: Member, probes: Probes, current: string, surv
  * Scores the NATS servers that the member could use. If the member cannot reach a quorum, the score counts the members
  * that respond through each server. Otherwise the score reflects whether votes pass between the servers.
  */
-export const surveyServers = (member: Member, probes: Probes, current: string, survey: Survey): Promise<Findings> =>
+export const surveyServers = (
+  member: MembershipPort,
+  probes: Probes,
+  current: string,
+  survey: Survey,
+): Promise<Findings> =>
   survey.trouble === 'cut-off'
     ? surveyReach(member, probes, current, survey)
     : surveyVotes(member, probes, current, survey);

@@ -21,7 +21,7 @@ import {
   type VoteLog,
 } from '@concordat/storage';
 import { systemClock } from '../clocks/system-clock';
-import { type MemberPort } from './member-port';
+import { type LogPort } from './member-port';
 import { blockingWhileQuick } from './quick-syncs';
 import { failStop } from './upkeep';
 
@@ -158,7 +158,7 @@ export function readableDecisions(
   { decisions }: DataFolder,
   { requestLifetimeMaxMs }: EpochTable,
   onHalted: (reason: HaltReason) => void,
-): MemberPort['decisions'] {
+): LogPort['decisions'] {
   return {
     find: failStop(
       (signerKey: string, nonce: bigint) =>

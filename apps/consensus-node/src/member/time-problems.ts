@@ -1,12 +1,10 @@
 import { isOverdue } from '@concordat/gateway';
 import { type Problem } from '@concordat/service';
-import { type MemberPort } from './member-port';
+import { type DiagnosticsPort } from './member-port';
 import { ownView } from './unready';
 
-type Member = Pick<MemberPort, 'nodeId' | 'state' | 'swarm' | 'committee' | 'clock' | 'oldestWait'>;
-
 /** Returns how far log time is ahead of the clock, or 0 within the distance that members vote for (Spec §3.7, §6.3). */
-export function logTimeAheadMs(member: Member): number {
+export function logTimeAheadMs(member: DiagnosticsPort): number {
   // If only this member's clock is behind, log time still advances.
   const clock = member.clock() - (ownView(member.swarm(), member.nodeId)?.clockAheadMs ?? 0);
   const aheadMs = member.state().logTime - clock;
@@ -17,7 +15,7 @@ export function logTimeAheadMs(member: Member): number {
  * Reports requests that wait too long, and log time that stands still. Both make a member `degraded`. They affect all
  * members at once, so they must not change readiness.
  */
-export function timeProblems(member: Member): Problem[] {
+export function timeProblems(member: DiagnosticsPort): Problem[] {
   const problems: Problem[] = [];
   if (isOverdue(member.oldestWait()))
     problems.push({

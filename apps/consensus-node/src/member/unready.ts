@@ -1,11 +1,6 @@
 import { type Committee } from '@concordat/protocol';
 import { describeClockOffset, type MemberState, type MemberView, type SwarmView } from '@concordat/gateway';
-import { type MemberPort } from './member-port';
-
-type Member = Pick<
-  MemberPort,
-  'nodeId' | 'willStop' | 'isLeaving' | 'halt' | 'state' | 'swarm' | 'committee' | 'subscriptions'
->;
+import { type DiagnosticsPort, type StatusPort } from './member-port';
 
 /** For each member state, the reason why it prevents the member from participating. */
 const WHY: Readonly<Record<MemberState, (view: MemberView) => string | undefined>> = {
@@ -38,7 +33,7 @@ export const ownView = ({ members }: SwarmView, nodeId: string): MemberView | un
  * clock, if the members with correct clocks are too few for a quorum. Without this exception, no member would serve
  * requests.
  */
-export function absentBecause(member: Omit<Member, 'subscriptions'>): readonly string[] {
+export function absentBecause(member: StatusPort): readonly string[] {
   if (member.halt !== undefined) return [member.halt.message];
   const swarm = member.swarm();
   const own = ownView(swarm, member.nodeId);
@@ -57,7 +52,7 @@ export function absentBecause(member: Omit<Member, 'subscriptions'>): readonly s
  * Returns the reason why a member lacks required subscriptions, or undefined if it has them all. A member subscribes to
  * the shared API subjects only once it participates, so the broker may reject a subscription well after startup.
  */
-export function brokerProblemOf(member: Member): string | undefined {
+export function brokerProblemOf(member: StatusPort): string | undefined {
   const { subscriptions } = member;
   const isSubscribing = !subscriptions.isServing() && absentBecause(member).length === 0;
   return subscriptions.problem() ?? (isSubscribing ? 'the broker has not confirmed its subscriptions yet' : undefined);
@@ -67,14 +62,14 @@ export function brokerProblemOf(member: Member): string | undefined {
  * Returns the reasons why a member is not ready. The list is empty if the member participates and has all required
  * subscriptions.
  */
-export const unreadyBecause = (member: Member): readonly string[] =>
+export const unreadyBecause = (member: StatusPort): readonly string[] =>
   [...absentBecause(member), brokerProblemOf(member)].filter((reason) => reason !== undefined);
 
 /**
  * Returns the reasons of `unreadyBecause`. If the member cannot reach a quorum, they include a different genesis. Peers
  * report their genesis without a signature, so the report must never be the only reason.
  */
-export function explainUnready(member: Member & Pick<MemberPort, 'problems'>): readonly string[] {
+export function explainUnready(member: DiagnosticsPort): readonly string[] {
   const causes = member.swarm().reachesQuorum
     ? []
     : member.problems().filter(({ code }) => code === 'genesis_mismatch');

@@ -1,8 +1,8 @@
 import { NatsServiceStrategy } from '@concordat/nats';
 import { Cleanup, CONFIG } from '@concordat/service';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
-import { ConsensusMember } from '../wiring/consensus-member';
 import { PeerVerifier } from '../peers/peer-verifier';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { type NodeConfig } from './configure';
 
 /**

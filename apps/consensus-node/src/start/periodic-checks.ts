@@ -5,13 +5,13 @@ import { type NodeMetrics } from '@concordat/telemetry';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
-import { ConsensusMember } from '../wiring/consensus-member';
 import { GenesisWatch } from '../member/genesis-watch';
 import { ExpiryWatch } from '../member/expiry-watch';
 import { memoryProblems } from '../member/memory-budget';
 import { PolicyWatch } from '../member/policy-watch';
 import { timeProblems } from '../member/time-problems';
 import { absentBecause } from '../member/unready';
+import { ConsensusMember } from '../wiring/consensus-member';
 import { type NodeConfig } from './configure';
 
 /** The interval between checks in a quiet swarm. A caller's timeout can be noticed this much too late. */

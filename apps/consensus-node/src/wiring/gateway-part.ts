@@ -6,7 +6,7 @@ import { MemberLoad } from '../load/member-load';
 import { checkDiskOf } from '../member/build-disk';
 import { buildGateway } from '../member/build-gateway';
 import { MEMBER_OPTIONS, type MemberOptions } from '../member/member-options';
-import { type MemberPort } from '../member/member-port';
+import { type LogPort } from '../member/member-port';
 import { readableDecisions } from '../member/storage-ports';
 import { failStop } from '../member/upkeep';
 import { createOrder, type OrderRequest } from '../requests/order-request';
@@ -22,7 +22,7 @@ export class GatewayPart {
   readonly load: MemberLoad;
   readonly control: Control;
   readonly proposals: Proposals;
-  readonly decisions: MemberPort['decisions'];
+  readonly decisions: LogPort['decisions'];
   readonly lookup: ProposalLookup;
   readonly gateway: Gateway;
   /** Submits the member's own requests. */
