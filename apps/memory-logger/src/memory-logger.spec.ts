@@ -176,8 +176,8 @@ it("the audit logger appends nothing to a rolled-back log, even if the members' 
   // than the current log.
   swarm.head = { log: 'logger', size: 5, root: 'c'.repeat(64) };
   await until(
-    'the damage report',
-    advancing(10_000, () => memoryLogger.damage !== undefined),
+    'the damage report, or a new entry',
+    advancing(10_000, () => memoryLogger.damage !== undefined || files.durableSize > 1),
   );
   expect(memoryLogger.damage ?? 'no damage').toMatch('a known log head shows that it had 5 entries');
   await memoryLogger.stop();

@@ -48,7 +48,7 @@ const ROWS = [
     'connection-keeps-old-role',
     "A new role ends a client's connections and waiting calls.",
     [ACCESS, 'now.role !== caller.role', 'false'],
-    [ACCESS, 'ends idle WebSockets and long polls (new role)'],
+    [ACCESS, 'does not answer a long poll with a write that follows a change of its role'],
   ],
   [
     'poll-outlasts-revocation',

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { RESUME_CHECK_MS } from '@concordat/client/internal';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
 import { newProcessMarks, startCommand } from './child';
@@ -88,7 +89,10 @@ describe('the watchdog process of an external command run under a distributed lo
     const { input, hasActed } = supervisor({ mark, pid, computedAt, ...inAnHour() });
     await until('the supervisor has read its deadlines', () => input.readableLength === 0);
     const clock = jest.spyOn(Date, 'now').mockReturnValue(computedAt.wallMs + 2 * HOUR_MS);
+    // Timers fire in order, so the supervisor checks the clock before this message, even on a slow machine.
+    const done = setTimeout(() => input.write(`${JSON.stringify({ isDone: true })}\n`), 2 * RESUME_CHECK_MS);
     expect(await hasActed.finally(() => clock.mockRestore())).toBe(true);
+    clearTimeout(done);
     expect(await exit).toEqual([null, 'SIGKILL']);
   });
 

@@ -3,7 +3,7 @@ import { EventEmitter, on, once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
 import { ticketOf } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
@@ -53,11 +53,13 @@ async function run(open: readonly Ticket[], lastId: number, scenario: Scenario =
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const swarm = new EventEmitter();
+  let scans = 0;
   const parts: WebhookParts = {
     address: { signingKey: KEY, ...parseEndpoint(`http://user:secret%201@127.0.0.1:${port}/secret?token=secret`)! },
     receiver: RECEIVERS[format],
     swarmId: 'swarm',
     async *follow(signal, onListed) {
+      scans++;
       const changes = on(swarm, 'change', { close: ['end'] }) as AsyncIterable<[Ticket | Set<number>]>;
       signal.addEventListener('abort', () => swarm.emit('end'));
       yield* open;
@@ -87,7 +89,7 @@ async function run(open: readonly Ticket[], lastId: number, scenario: Scenario =
     await once(server.close(), 'close');
   });
   await until('the last ticket', () => failure ?? events.some(([, line]) => line.includes(`posted ticket ${lastId} `)));
-  return { posts, steps, events, failure, requests: steps.filter(Array.isArray) };
+  return { posts, steps, events, failure, scans: () => scans, requests: steps.filter(Array.isArray) };
 }
 
 describe('the queue of a webhook', () => {
@@ -109,6 +111,7 @@ describe('the queue of a webhook', () => {
       ['slack', 1000],
       ['ntfy', 5000],
     ] as const) {
+      expect((await run(asked(1), 1, { format })).steps).toEqual([1000, [1], intervalMs]);
       const { steps, posts } = await run(asked(1), 5, { format, meanwhile: [asked(2, 3), [], asked(1, 4, 5)] });
       expect(steps).toEqual([1000, 1000, [1, 2, 3], intervalMs, 1000, [4, 5], intervalMs]);
       expect(posts[0]?.headers['webhook-id']).not.toBe(posts[1]?.headers['webhook-id']);
@@ -118,6 +121,14 @@ describe('the queue of a webhook', () => {
   it('waits at most five seconds for the end of a burst', async () => {
     const meanwhile = asked(2, 3, 4, 5, 6, 7).map((ticket) => [ticket]);
     expect((await run(asked(1), 7, { format: 'slack', meanwhile })).requests).toEqual([[1, 2, 3, 4, 5, 6], [7]]);
+  });
+
+  it('scans again after a round in which a ticket did not fit', async () => {
+    const roundMs = 10;
+    const { scans } = await run(asked(1, 2), 1, { bounds: { queueTicketsMax: 1, roundMs } });
+    // Timers of one duration fire in order, so the round has ended before this one, even on a slow machine.
+    await setTimeout(roundMs);
+    expect(scans()).toBeGreaterThan(1);
   });
 
   it('holds 1,000 tickets, and posts the others after a later scan', async () => {

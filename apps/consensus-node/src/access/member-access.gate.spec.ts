@@ -186,7 +186,14 @@ describe("a change of a client's access", () => {
     const poll = await startPoll();
     change();
     expect(await callAs(AGENT)).toMatch(nextCall);
-    expect(await until('the socket closes', () => socket.closed, 5_000)).toMatchObject({ code: 1008 });
+    expect(await until('the socket closes', () => socket.closed)).toMatchObject({ code: 1008 });
+    expect(await poll.result).toMatch(/^ACCESS_CHANGED/);
+  });
+
+  it('does not answer a long poll with a write that follows a change of its role', async () => {
+    const poll = await startPoll();
+    scene.admit(AGENT, { role: 'reader' });
+    scene.execute('n0', { op: 'put', key: 'k', value: 'v' });
     expect(await poll.result).toMatch(/^ACCESS_CHANGED/);
   });
 

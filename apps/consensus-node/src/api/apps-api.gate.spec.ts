@@ -218,6 +218,7 @@ it('a call without a key may wait for most of its timeout, and the wait shortens
 describe('a slow function', () => {
   it('needs its turn on every route', async () => {
     makeSlow(CALL);
+    const round = jest.spyOn(member.load.rounds, 'run');
     jest
       .spyOn(member.load.code, 'enter')
       .mockImplementation((_, requests) =>
@@ -231,6 +232,8 @@ describe('a slow function', () => {
       ['state/read', stateEnvelope(member, [QUERY]).body],
     ] as const)
       expect(await ask(path, payload)).toMatchObject(refused(429, 'OVERLOADED'));
+    // A query whose round times out is ordered, and would be refused there too.
+    expect(round).not.toHaveBeenCalled();
   });
 
   it.each([

@@ -74,9 +74,11 @@ describe('the REST API for the audit logger', () => {
       return OUTCOMES.decided;
     };
     member.decidesAtOnce = false;
+    const submitted = jest.spyOn(member.gateway, 'propose');
     let responses = 0;
     const calls = Array.from({ length: 20 }, () => ask('POST', 'log-heads', growth()).finally(() => responses++));
-    await until('responses to all but one call', () => responses === 19);
+    await until('each call is submitted or answered', () => submitted.mock.calls.length + responses === 20);
+    expect(submitted).toHaveBeenCalledTimes(1);
     member.decide();
     const answers = await Promise.all(calls);
     expect(answers.filter(({ status }) => status === 200)).toHaveLength(1);
@@ -112,9 +114,9 @@ describe('the REST API for the audit logger', () => {
 
   it('serves one read of decisions at a time, and rejects excess requests with POOL_FULL', async () => {
     await member.gateway.propose(proposal(1)).then(() => member.decide());
-    // Block the reads until the first response, so that the queue fills.
+    // Block the first read until the first response, so that the queue fills.
     const read = member.decisions.read.bind(member.decisions);
-    jest.spyOn(member.decisions, 'read').mockImplementation(async (...range) => {
+    jest.spyOn(member.decisions, 'read').mockImplementationOnce(async (...range) => {
       await Promise.race(requests);
       return read(...range);
     });

@@ -56,7 +56,6 @@ describe("an epoch change (reconfiguration) in the replica's I/O runtime", () =>
     const meanwhile = bench.submit(envelopeOf(2));
     for (const nonce of [1, 2]) bench.replica.on(`submit ${nonce}`, { kind: 'admitted', envelope: envelopeOf(nonce) });
     await begin(bench);
-    expect(await Promise.all([before, meanwhile])).toEqual([undefined, undefined]);
     expect(bench.take().slice(-5)).toEqual([
       'step start',
       'step drained',
@@ -64,6 +63,7 @@ describe("an epoch change (reconfiguration) in the replica's I/O runtime", () =>
       'step submit 2',
       'step drained',
     ]);
+    expect(await Promise.all([before, meanwhile])).toEqual([undefined, undefined]);
   });
 
   it('rejects a waiting request if the member that signed it has a different key in the new epoch', async () => {
