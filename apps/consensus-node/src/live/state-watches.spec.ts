@@ -95,6 +95,15 @@ describe('key watches on a WebSocket connection', () => {
     ]);
   });
 
+  it('continue after the last change of a full frame', async () => {
+    for (let key = 0; key < 5; key++) scene.put(`k${key}`, LARGE);
+    scene.watch({ after: 0 });
+    await scene.upTo(1);
+    scene.put('last');
+    await scene.upTo(6);
+    expect(scene.revisions()).toEqual(range(1, 6));
+  });
+
   it('deliver each change exactly once despite writes during catch-up', async () => {
     for (let key = 0; key < 10; key++) scene.put(`k${key}`, LARGE);
     scene.watch({ after: 2 });
