@@ -30,6 +30,10 @@ describe('the assignment of test files to test runs', () => {
     expect(specsOf([...quick, ...gate])).toEqual(specs.filter((spec) => tierOf(spec) !== 'full'));
   });
 
+  it('runs the fixed schedules in the gate', () => {
+    expect(specsOf(gatePlanOf(specs, SETTING).gate)).toContain('e2e/src/schedules/fixed-seeds.gate.spec.ts');
+  });
+
   it('repeats the suites of the NATS library and of the broker with a current NATS server', () => {
     const ofLibrary = specs.filter((spec) => spec.startsWith('libs/platform/nats/'));
     expect(specsInGroups((group) => group === 'current-nats')).toEqual(
