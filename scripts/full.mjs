@@ -1,15 +1,17 @@
 // `.ci/full` and `.ci/affected`, which passes `--affected`.
-import { readFileSync, writeFileSync } from 'node:fs';
-import { posix, relative } from 'node:path';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { join, posix, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { changedFiles } from '../tools/checks/git.mjs';
 import { runInLanes } from '../tools/checks/lanes.mjs';
 import { timesOf } from '../tools/checks/parts.mjs';
 import { minutes, planText } from '../tools/checks/plan-text.mjs';
-import { addReports, EMPTY_REPORT } from '../tools/checks/report.mjs';
+import { addReports, EMPTY_REPORT, withFailure } from '../tools/checks/report.mjs';
 import { logOf, runPart } from '../tools/checks/run-part.mjs';
 import { selectChecks } from '../tools/checks/selection.mjs';
 import { ROOT, SetupError } from './ensure.mjs';
+import { tryLock } from './setup-lock.mjs';
 import { readTestPlan, TIMES_FILE } from './test-plan.mjs';
 import { chosenSeed, ensureImageNode, withSetUp, withSummary } from './test-run.mjs';
 
@@ -20,6 +22,7 @@ const USAGE = `Usage:
   .ci/affected BASE               runs the checks that the changes since the commit BASE affect
   .ci/affected --files FILE...    runs the checks that changes of these files would affect
   .ci/full [GROUP|PART|SPEC...]   runs all checks, or the named ones
+  .ci/full 'mutant NAME'          runs one mutant
   .ci/full --save-times           writes the times of the latest passes to tools/checks/times.json
 
 Options:
@@ -43,9 +46,7 @@ function readChanges(args, areFiles, workspace) {
     throw new SetupError(`name one base commit, such as origin/main, or pass --files.\n${USAGE}`);
   if (!areFiles) return changedFiles(ROOT, args[0]);
   const files = args.map((file) => posix.normalize(file));
-  const unknown = files.find((file) => !workspace.hashes.has(file));
-  if (unknown !== undefined)
-    throw new SetupError(`there is no file ${unknown}: give its path from the repository's root.`);
+  for (const file of files) if (!workspace.hashes.has(file)) console.log(`${file} does not exist, and counts as new.`);
   return files;
 }
 
@@ -64,27 +65,45 @@ function selectNamed(parts, names) {
   return new Map(names.flatMap((name) => named(name).map((check) => [check, `${name} is named`])));
 }
 
+/** Keeps other runs out of this checkout, because each replaces the files in dist and the parts' logs. */
+function lockCheckout() {
+  const lock = join(ROOT, '.concordat', 'checks', 'run.lock');
+  if (!tryLock(lock))
+    throw new SetupError(
+      `process ${readFileSync(lock, 'utf8')} runs checks in this checkout: wait, or delete ${lock}.`,
+    );
+  process.once('exit', () => rmSync(lock, { force: true }));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    process.once(signal, () => {
+      console.log('The run was interrupted. Repeat the command to continue it.');
+      process.exit(128 + constants.signals[signal]);
+    });
+}
+
+/** Runs a part, and prints its result. @param {Part} part @param {Passes} passes @param {NodeJS.ProcessEnv} env */
+async function runAndPrint(part, passes, env) {
+  const log = logOf(ROOT, part);
+  console.log(`== ${part.name} starts, with its output in ${relative(ROOT, log)}`);
+  const startMs = performance.now();
+  const report = await runPart(part, { root: ROOT, env, passes });
+  const lines = readFileSync(log, 'utf8').split('\n');
+  for (const line of lines) if (report.failed > 0 || line.startsWith('warning: ')) console.log(line);
+  const time = minutes((performance.now() - startMs) / 1000);
+  console.log(`== ${part.name} ends after ${time}: ${report.passed} passed, ${report.failed} failed`);
+  if (report.failed > 0 || part.checks.every((check) => passes.has(check))) return report;
+  return withFailure(report, `${part.name}: its inputs were written to during the run, so repeat the command`);
+}
+
 /** @param {readonly Part[]} parts @param {Passes} passes @param {boolean} isSerial @returns {Promise<Report>} */
-const runParts = (parts, passes, isSerial) =>
-  withSetUp(async (env) => {
+function runParts(parts, passes, isSerial) {
+  lockCheckout();
+  return withSetUp(async (env) => {
     ensureImageNode();
-    let total = EMPTY_REPORT;
-    /** @param {Part} part */
-    async function run(part) {
-      const log = logOf(ROOT, part);
-      console.log(`== ${part.name} starts, with its output in ${relative(ROOT, log)}`);
-      const startMs = performance.now();
-      const report = await runPart(part, { root: ROOT, env, passes });
-      total = addReports(total, report);
-      if (report.failed > 0) console.log(readFileSync(log, 'utf8'));
-      const time = minutes((performance.now() - startMs) / 1000);
-      console.log(`== ${part.name} ends after ${time}: ${report.passed} passed, ${report.failed} failed`);
-      if (report.failed === 0 && !part.checks.every((check) => passes.has(check)))
-        console.log(`== ${part.name} must run again, because its inputs were written to during this run`);
-    }
-    await runInLanes(parts, run, isSerial);
-    return total;
+    const reports = [];
+    await runInLanes(parts, async (part) => void reports.push(await runAndPrint(part, passes, env)), isSerial);
+    return reports.reduce(addReports, EMPTY_REPORT);
   });
+}
 
 await withSummary(async () => {
   const { values: options, positionals: args } = readArguments();
@@ -99,7 +118,10 @@ await withSummary(async () => {
 
   const reasons = options.affected
     ? selectChecks(checks, readChanges(args, options.files, workspace), workspace)
-    : selectNamed(parts, args);
+    : selectNamed(
+        parts,
+        args.map((name) => posix.normalize(name)),
+      );
   const open = new Set([...reasons.keys()].filter((check) => options.again || !passes.has(check)));
   const openParts = parts
     .map((part) => ({ ...part, checks: part.checks.filter((check) => open.has(check)) }))

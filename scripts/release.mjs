@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { OPTIONS } from '../tools/jest/surroundings.cjs';
 import { ROOT, SetupError, withSetupErrors } from './ensure.mjs';
 import { imageRegistry } from './packages/archives.mjs';
 import { ARCHIVES, PACKED, VERSION } from './packages/manifest.mjs';
@@ -35,8 +36,11 @@ function cleanRevision() {
 async function requireChecks() {
   const { parts, passes } = await readTestPlan({ CONCORDAT_SEED: DEFAULT_SEED });
   const open = parts.filter(({ checks }) => !checks.every((check) => passes.has(check))).map(({ name }) => name);
-  if (open.length > 0)
-    throw new SetupError(`A release requires every check to pass. Run .ci/full first, for ${open.join(', ')}.`);
+  if (open.length === 0) return;
+  // A pass counts only with the default options.
+  const unset = OPTIONS.filter((name) => process.env[name]).map((name) => `-u ${name} `);
+  const command = `${unset.length > 0 ? 'env ' : ''}${unset.join('')}.ci/full`;
+  throw new SetupError(`A release requires every check to pass. Run \`${command}\` first, for ${open.join(', ')}.`);
 }
 
 async function imagesOf(registry, revision) {

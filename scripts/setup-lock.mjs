@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { TOOLS } from './ensure.mjs';
 
 const RETRY_MS = 100;
@@ -15,6 +15,19 @@ function isStale(lock) {
   }
 }
 
+/** Creates a lock file, and returns false if a running process has it. @param {string} lock */
+export function tryLock(lock) {
+  mkdirSync(dirname(lock), { recursive: true });
+  if (isStale(lock)) rmSync(lock, { force: true });
+  try {
+    writeFileSync(lock, String(process.pid), { flag: 'wx' });
+    return true;
+  } catch (error) {
+    if (error.code === 'EEXIST') return false;
+    throw error;
+  }
+}
+
 /**
  * Calls `install` while no other process of this checkout does so. Two test runs would otherwise unpack a program into
  * the same directory.
@@ -25,17 +38,7 @@ function isStale(lock) {
  */
 export function exclusively(install, folder = TOOLS) {
   const lock = join(folder, 'setup.lock');
-  mkdirSync(folder, { recursive: true });
-  for (;;) {
-    try {
-      writeFileSync(lock, String(process.pid), { flag: 'wx' });
-      break;
-    } catch (error) {
-      if (error.code !== 'EEXIST') throw error;
-      if (isStale(lock)) rmSync(lock, { force: true });
-      else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
-    }
-  }
+  while (!tryLock(lock)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
   try {
     return install();
   } finally {

@@ -48,13 +48,10 @@ export async function withSetUp(run) {
   const natsServer = ensureNatsServer();
   // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves a third of each start.
   const cache = mkdtempSync(join(tmpdir(), 'concordat-bytecode-'));
-  try {
-    const env = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: cache, CONCORDAT_SEED: seed };
-    const report = await run(env);
-    return { ...report, steps: [...report.steps, { name: 'total, with set-up', ...elapsed() }] };
-  } finally {
-    rmSync(cache, { recursive: true, force: true });
-  }
+  process.once('exit', () => rmSync(cache, { recursive: true, force: true, maxRetries: 3 }));
+  const env = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: cache, CONCORDAT_SEED: seed };
+  const report = await run(env);
+  return { ...report, steps: [...report.steps, { name: 'total, with set-up', ...elapsed() }] };
 }
 
 /**

@@ -2,7 +2,6 @@ import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../src/testing/swarm';
-import { USER_ENVIRONMENT } from '../src/testing/user-environment';
 import { type Release, RELEASES, rootOf } from './builds';
 import type { Check } from './own-programs/checks';
 import { compareCalls } from './own-programs/compared-calls';
@@ -17,7 +16,7 @@ const TESTED = RELEASES.slice(-2);
 
 /** Returns the checkout whose clients are tested. `CLIENT_OF_RELEASE=0.5.0` shows what that release broke. */
 function clientRoot(): string {
-  const version = USER_ENVIRONMENT['CLIENT_OF_RELEASE'];
+  const version = process.env['CLIENT_OF_RELEASE'];
   if (version === undefined) return ROOT;
   const release = RELEASES.find((each) => each.version === version);
   assert(release, `CLIENT_OF_RELEASE: releases/releases.json has no version ${version}`);

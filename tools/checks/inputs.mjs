@@ -111,7 +111,7 @@ export class Inputs {
       id: first,
       has(file) {
         if (code.imports(file)) return true;
-        if (SPEC.test(file)) return false;
+        if (SPEC.test(file)) return code.names(file);
         if (PAGE.test(file)) return code.mayRead(file);
         const directory = [...DEVELOPMENT_TOOLS, ...SUITE_DIRECTORIES].find((path) => isAt(file, path));
         return directory === undefined || isAt(first, directory) || code.names(directory);

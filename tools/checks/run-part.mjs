@@ -64,7 +64,7 @@ async function runChecks(step, checks, { root, env, passes }, { output, progress
 export async function runPart(part, run) {
   const log = logOf(run.root, part);
   mkdirSync(dirname(log), { recursive: true });
-  const files = { output: openSync(log, 'w'), progress: `${log}.${process.pid}.progress` };
+  const files = { output: openSync(log, 'w'), progress: `${log}.progress` };
   let report = EMPTY_REPORT;
   for (const { step, checks } of stepsOf(part)) report = addReports(report, await runChecks(step, checks, run, files));
   closeSync(files.output);

@@ -1,4 +1,5 @@
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,18 +15,19 @@ import { EMPTY_REPORT, withFailure } from './report.mjs';
  * @param {Step} step
  * @param {string} root the repository's root
  * @param {NodeJS.ProcessEnv} env
- * @returns {Report}
+ * @returns {Promise<Report>}
  */
-export function runStep({ name, command, node, reports = false, specs = [] }, root, env) {
+export async function runStep({ name, command, node, reports = false, specs = [] }, root, env) {
   const [program = '', ...args] = node === undefined ? command : [join(root, '.ci/with-node'), node, ...command];
   const folder = mkdtempSync(join(tmpdir(), 'concordat-step-'));
   const file = join(folder, 'report.json');
   const elapsed = stopwatch.startStopwatch();
-  const { status, signal, error } = spawnSync(program === 'node' ? process.execPath : program, args, {
+  const child = spawn(program === 'node' ? process.execPath : program, args, {
     cwd: root,
     stdio: ['ignore', 'inherit', 'inherit'],
     env: { ...env, TEST_REPORT: file },
   });
+  const [status, reason] = await once(child, 'exit').catch((/** @type {unknown} */ error) => [null, String(error)]);
   const counts = existsSync(file)
     ? JSON.parse(readFileSync(file, 'utf8'))
     : { passed: Number(!reports && status === 0) };
@@ -34,7 +36,7 @@ export function runStep({ name, command, node, reports = false, specs = [] }, ro
   /** @type {Report} */
   const report = { ...EMPTY_REPORT, ...counts, steps: [{ name, ...elapsed() }] };
   if (report.failed > 0) return report.failures.length > 0 ? report : { ...report, failures: [name] };
-  if (status !== 0) return withFailure(report, `${name}: ${error?.message ?? signal ?? `exit code ${status}`}`);
+  if (status !== 0) return withFailure(report, `${name}: ${reason ?? `exit code ${status}`}`);
   if (report.passed === 0) return withFailure(report, `${name}: no test ran`);
   const missed = specs.filter((spec) => !report.suites.some((suite) => suite.name === spec));
   return missed.map((spec) => `${spec}: the suite did not run`).reduce(withFailure, report);

@@ -9,15 +9,23 @@ import { addReports, EMPTY_REPORT, withFailure } from './report.mjs';
  * Runs a step without blocking this process.
  *
  * @param {Step} step @param {string} root @param {NodeJS.ProcessEnv} env
- * @param {number | 'inherit'} output the file descriptor for the step's output
+ * @param {number} [log] the file descriptor of a log. The step then has no terminal, and its own process group.
  * @returns {Promise<Report>}
  */
-export async function forkStep(step, root, env, output = 'inherit') {
+export async function forkStep(step, root, env, log) {
+  const output = log ?? 'inherit';
+  const hasOwnGroup = log !== undefined;
   const script = join(root, 'tools/checks/forked-step.mjs');
-  const child = fork(script, { cwd: root, env, execArgv: [], stdio: ['ignore', output, output, 'ipc'] });
+  const child = fork(script, {
+    cwd: root,
+    env,
+    execArgv: [],
+    detached: hasOwnGroup,
+    stdio: ['ignore', output, output, 'ipc'],
+  });
   let report = withFailure(EMPTY_REPORT, `${step.name}: the step ended without a report`);
   child.on('message', (message) => (report = /** @type {Report} */ (message)));
-  child.send(step);
+  child.send({ step, hasOwnGroup });
   await once(child, 'close');
   return report;
 }

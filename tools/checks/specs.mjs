@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { SetupError } from '../../scripts/setup-error.mjs';
 
 /** @import { Tier } from './types' */
 
@@ -69,7 +70,7 @@ export function specsAt(paths, specs) {
   return paths.flatMap((path) => {
     const found = specs.filter((spec) => isAt(spec, path));
     if (found.length === 0)
-      throw new Error(`there is no spec at ${path}: update the list in tools/checks that names it`);
+      throw new SetupError(`there is no spec at ${path}: update the list in tools/checks that names it`);
     return found;
   });
 }

@@ -12,42 +12,73 @@ export const CLIENTS = ['libs/sdk/client/', 'libs/sdk/agent-tools/', 'clients/py
 export const DEPLOYMENT_FILES = ['k8s/', 'docker-compose.yml', 'systemd/', 'tools/test-host/'];
 
 /**
- * The suites that need the engine only to order their requests. None of them fails over, overloads a member, or changes
- * the members or the protocol. A suite that is not listed runs after every change of an engine.
+ * The suites that need the engine only to order their requests. None of them stops or overloads a member, or changes the
+ * members or the protocol. A suite that is not listed runs after every change of an engine.
  */
 export const ON_A_HEALTHY_SWARM = [
-  ...[
-    ...['actions/', 'client-conformance/', 'restricted/', 'testing/'],
-    ...['app-clients', 'app-commands', 'app-repairs', 'application-audit', 'applications/idempotency'],
-    ...['applications/test-kit', 'approval-replicas', 'approver-invitations', 'approver-keys', 'approver-removal'],
-    ...['audit-log-retention', 'audit-tickets', 'ballot-commands', 'beside-swarm', 'calls', 'client-names'],
-    ...['command-start', 'compose-proxy', 'cost-commands', 'deliberation', 'examples-rest', 'guards-threshold'],
-    ...['locked-swarm', 'mcp-proxy-outcomes', 'mcp-proxy-replicas.full', 'named-swarms', 'nats-lines'],
-    ...['nest-client-proxy', 'operators-python', 'party-clients', 'passkey-votes', 'platforms'],
-    ...[
-      'provisioned-access',
-      'python-client',
-      'python-frameworks',
-      'python-package',
-      'secrets',
-      'service-bundles',
-      'state-cli',
-    ],
-    ...[
-      'state-examples',
-      'state-python',
-      'ticket-cli',
-      'ticket-databases',
-      'ticket-databases.full',
-      'ticket-markers',
-      'ticket-room',
-    ],
-    ...['tickets-python', 'values', 'wrapped-command'],
-  ].map((name) => `e2e/src/${name.endsWith('/') ? name : `${name}.spec.ts`}`),
-  'e2e/released/continued-actions.spec.ts',
-  'e2e/released/own-programs.spec.ts',
-  'e2e/browser/',
   'e2e/acceptance/quarter.spec.ts',
+  'e2e/browser/approver-local.spec.ts',
+  'e2e/browser/operators.spec.ts',
+  'e2e/browser/page.spec.ts',
+  'e2e/browser/tickets.spec.ts',
+  'e2e/browser/views.spec.ts',
+  'e2e/released/broker-permissions.spec.ts',
+  'e2e/released/delegated-proposals.spec.ts',
+  'e2e/released/derived-costs.spec.ts',
+  'e2e/released/own-programs.spec.ts',
+  'e2e/released/ticket-log.spec.ts',
+  'e2e/src/actions/',
+  'e2e/src/app-clients.spec.ts',
+  'e2e/src/app-commands.spec.ts',
+  'e2e/src/app-repairs.spec.ts',
+  'e2e/src/application-audit.spec.ts',
+  'e2e/src/applications/idempotency.spec.ts',
+  'e2e/src/approval-replicas.spec.ts',
+  'e2e/src/approver-keys.spec.ts',
+  'e2e/src/audit-log-retention.spec.ts',
+  'e2e/src/audit-tickets.spec.ts',
+  'e2e/src/beside-swarm.spec.ts',
+  'e2e/src/broker-permissions.spec.ts',
+  'e2e/src/calls.spec.ts',
+  'e2e/src/client-conformance/',
+  'e2e/src/client-names.spec.ts',
+  'e2e/src/compose-proxy.spec.ts',
+  'e2e/src/cost-commands.spec.ts',
+  'e2e/src/examples-rest.spec.ts',
+  'e2e/src/guards-threshold.spec.ts',
+  'e2e/src/locked-swarm.spec.ts',
+  'e2e/src/mcp-proxy-outcomes.spec.ts',
+  'e2e/src/mcp-proxy-replicas.full.spec.ts',
+  'e2e/src/nats-lines.spec.ts',
+  'e2e/src/operators-python.spec.ts',
+  'e2e/src/party-renewal.spec.ts',
+  'e2e/src/passkey-votes.spec.ts',
+  'e2e/src/platforms.spec.ts',
+  'e2e/src/provisioned-access.spec.ts',
+  'e2e/src/provisioned-broker.spec.ts',
+  'e2e/src/python-client.spec.ts',
+  'e2e/src/python-frameworks.spec.ts',
+  'e2e/src/python-package.spec.ts',
+  'e2e/src/replaced-keys.spec.ts',
+  'e2e/src/restricted/broker.spec.ts',
+  'e2e/src/restricted/notifications.spec.ts',
+  'e2e/src/restricted/quotas.spec.ts',
+  'e2e/src/restricted/secrets.spec.ts',
+  'e2e/src/restricted/webhook-proxy.spec.ts',
+  'e2e/src/security-status.spec.ts',
+  'e2e/src/service-bundles.spec.ts',
+  'e2e/src/soak/',
+  'e2e/src/state-examples.spec.ts',
+  'e2e/src/state-python.spec.ts',
+  'e2e/src/testing/',
+  'e2e/src/ticket-cli.spec.ts',
+  'e2e/src/ticket-databases.full.spec.ts',
+  'e2e/src/ticket-databases.spec.ts',
+  'e2e/src/ticket-markers.spec.ts',
+  'e2e/src/ticket-room.spec.ts',
+  'e2e/src/tickets-python.spec.ts',
+  'e2e/src/values.spec.ts',
+  'e2e/src/wrapped-command.spec.ts',
 ];
 
 /** These suites run the steps of `up.spec.ts` in other deployments. */
@@ -72,7 +103,8 @@ export function leftToOthers({ group, spec = '', script }, projects) {
     return [...roots(({ name }) => !used.includes(name)), ...CLIENTS, ...DEPLOYMENT_FILES];
   }
   if (group === 'processes' || group === 'releases') return [...engines, ...DEPLOYMENT_FILES];
-  if (group === 'current-nats') return [...pure, ...DEPLOYMENT_FILES];
+  // docker-compose.yml states which version is current.
+  if (group === 'current-nats') return [...pure, ...DEPLOYMENT_FILES.filter((path) => path !== 'docker-compose.yml')];
   if (group === 'kubernetes' || OTHER_DEPLOYMENTS.includes(spec) || spec.startsWith('k8s/'))
     return [...pure, ...CLIENTS];
   if (group === 'packages' || group === 'platforms' || script !== undefined) return ENGINES;

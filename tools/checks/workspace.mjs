@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { createProjectFileMapUsingProjectGraph, createProjectGraphAsync, hashArray } from '@nx/devkit';
+import { createProjectGraphAsync, hashArray } from '@nx/devkit';
 import { listedFiles } from './git.mjs';
 import { MUTANT_TABLE } from './inputs.mjs';
 
@@ -39,6 +39,14 @@ async function tableFilesOf(root) {
 }
 
 /**
+ * Hashes a file's content and whether it is executable. Nx's own map of hashes would miss the latter, and a second edit
+ * within one second.
+ *
+ * @param {string} path
+ */
+export const hashOf = (path) => hashArray([String(statSync(path).mode & 0o100), readFileSync(path, 'base64')]);
+
+/**
  * Reads the project graph and the hashes of all files, including uncommitted ones. Nx finds the workspace from the
  * working directory.
  *
@@ -47,16 +55,12 @@ async function tableFilesOf(root) {
 export async function readWorkspace(root) {
   const readAtMs = Date.now();
   const graph = await createProjectGraphAsync({ exitOnError: true });
-  const inProjects = Object.values(await createProjectFileMapUsingProjectGraph(graph)).flat();
-  const known = new Map(inProjects.map(({ file, hash }) => [file, hash]));
   const files = listedFiles(root).filter((file) => statSync(join(root, file), { throwIfNoEntry: false })?.isFile());
-  /** @param {string} file */
-  const hashOf = (file) => known.get(file) ?? hashArray([readFileSync(join(root, file), 'base64')]);
   return {
     root,
     readAtMs,
     projects: projectsOf(graph),
-    hashes: new Map(files.map((file) => [file, hashOf(file)])),
+    hashes: new Map(files.map((file) => [file, hashOf(join(root, file))])),
     tableFiles: await tableFilesOf(root),
   };
 }

@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  chmodSync,
+  utimesSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -16,6 +18,7 @@ import { until } from '@concordat/until';
 import { Passes } from '../passes.mjs';
 import { runPart } from '../run-part.mjs';
 import type { Check, Workspace } from '../types';
+import { hashOf } from '../workspace.mjs';
 import { suiteCheck } from './testing/checks';
 
 const FIRST = 'libs/core/a/src/first.spec.ts';
@@ -64,6 +67,18 @@ beforeEach(() => {
   symlinkSync(resolve(__dirname, '../..'), join(root, 'tools'));
 });
 afterEach(() => rmSync(root, { recursive: true }));
+
+it('the hash of a file changes with its content and its permission to execute, but not with its time', () => {
+  const path = join(root, FIRST);
+  const hashes = [hashOf(path)];
+  writeFileSync(path, 'new');
+  hashes.push(hashOf(path));
+  chmodSync(path, 0o755);
+  hashes.push(hashOf(path));
+  utimesSync(path, 1, 1);
+  expect(new Set(hashes).size).toBe(3);
+  expect(hashOf(path)).toBe(hashes[2]);
+});
 
 describe('a stored pass', () => {
   const check = suiteCheck(FIRST);
@@ -154,6 +169,22 @@ describe('a part of the full run', () => {
     await running;
     expect(readPasses().latest(checks[0]!)?.wallMs).toBe(7);
   });
+});
+
+it('a step ends with all its processes if the run is killed', async () => {
+  const inner = `console.log('running'); setTimeout(() => console.log('still running'), 60000)`;
+  const outer = `child_process.spawnSync(process.execPath, ['-e', ${JSON.stringify(inner)}], { stdio: 'inherit' })`;
+  const step = JSON.stringify({ name: 'step', command: ['node', '-e', outer] });
+  const task = `import('./tools/checks/run-steps.mjs').then(({ forkStep }) => forkStep(${step}, '${root}', process.env, 1))`;
+  const runner = spawn(process.execPath, ['-e', task], { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
+  let output = '';
+  runner.stdout.on('data', (text) => {
+    output += String(text);
+    runner.kill('SIGKILL');
+  });
+  // The pipe closes when the last process that has inherited it ends.
+  await once(runner, 'close');
+  expect(output).toBe('running\n');
 });
 
 describe('the lock for downloads', () => {

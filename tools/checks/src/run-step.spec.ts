@@ -11,8 +11,8 @@ const run = (code: string, more: Partial<Step> = {}) =>
 const writing = (report: object) => `fs.writeFileSync(process.env.TEST_REPORT, '${JSON.stringify(report)}');`;
 
 describe('the script that runs one test command and reports its result', () => {
-  it('counts a successful command as one passed test', () => {
-    expect(run('0')).toMatchObject({ passed: 1, failed: 0 });
+  it('counts a successful command as one passed test', async () => {
+    expect(await run('0')).toMatchObject({ passed: 1, failed: 0 });
   });
 
   it.each([
@@ -23,13 +23,13 @@ describe('the script that runs one test command and reports its result', () => {
     ['reports a failure, but exits with 0', writing({ passed: 1, failed: 1 }), {}, 'step'],
     ['crashes after a clean report', `${writing({ passed: 1 })} process.exit(1)`, {}, 'step: exit code 1'],
     ['omits a suite', writing({ passed: 1 }), { specs: ['a.spec.ts'] }, 'a.spec.ts: the suite did not run'],
-  ])('reports a failure if the command %s', (_, code, more, failure) => {
-    const report = run(code, more);
+  ])('reports a failure if the command %s', async (_, code, more, failure) => {
+    const report = await run(code, more);
     expect(report.failures).toEqual([expect.stringContaining(failure)]);
     expect(summaryOf(report)).toMatch(/\n\d passed, 1 failed$/);
   });
 
-  it("counts failed tests, skipped tests and unloadable Jest files as failures, and records each file's CPU time", () => {
+  it("counts failed tests, skipped tests and unloadable Jest files as failures, and records each file's CPU time", async () => {
     const rootDir = mkdtempSync(join(tmpdir(), 'concordat-jest-'));
     const busy = 'const from = process.cpuUsage(); while (process.cpuUsage(from).user < 100_000);';
     const tests = `it('passes', () => { ${busy} }); it('throws', () => { throw 1; }); it['skip']('idle', () => {});`;
@@ -41,7 +41,9 @@ describe('the script that runs one test command and reports its result', () => {
       reporters: [join(ROOT, 'tools/jest/reporter.cjs')],
       testRunner: join(ROOT, 'tools/jest/timed-runner.cjs'),
     });
-    const report = run(`console.log = () => {}; require('jest').run(['-i', '--config', ${JSON.stringify(config)}])`);
+    const report = await run(
+      `console.log = () => {}; require('jest').run(['-i', '--config', ${JSON.stringify(config)}])`,
+    );
     rmSync(rootDir, { recursive: true });
     expect(report).toMatchObject({ passed: 1, failed: 3 });
     expect(report.suites.find(({ name }) => name.endsWith('a.spec.js'))?.cpuMs).toBeGreaterThanOrEqual(100);
