@@ -47,7 +47,7 @@ In the services and the client library, only \`libs/platform/nats\` imports \`na
 - **JetStream.** \`durable-stream.ts\` must call the functions \`jetstream()\` and \`jetstreamManager()\` instead of the connection's methods, and recognize a missing stream or message without \`api_error\`.
 - **Services API.** \`service-lifecycle.ts\` constructs the internal \`ServiceImpl\` on a stand-in for the connection, so that one rejected subject does not stop the service. It must pass the stand-in to \`Svcm\` instead.
 - **Transport (internal).** \`lean-transport.ts\` extends \`NodeTransport\`, and \`client-connection.ts\` installs it with \`setTransportFactory\`. Both still exist as internals, but \`hostPort\` is not exported. The checks of the broker's TLS identity must stay; the faster reads and writes may be unnecessary.
-- **Protocol handler (internal).** \`client-internals.ts\` wraps \`processError\`, and uses \`flush\`, \`initMux\`, \`reconnect\` and the server pool of \`ProtocolHandler\`. These still exist, but the bus depends on the order in which they act, which is not documented.
+- **Protocol handler (internal).** \`client-internals.ts\` wraps \`processError\` and \`_doDial\` of \`ProtocolHandler\`, and uses its \`flush\`, \`initMux\`, \`reconnect\`, \`lastError\`, transport, subscriptions and server pool. These still exist, but the bus depends on the order in which they act, which is not documented.
 
 The two internal parts carry most of the risk. The tests of \`libs/platform/nats\` exercise both against a real server. After a migration, also compare \`concordat lab bench\`, because every vote passes through the transport.
 `;
