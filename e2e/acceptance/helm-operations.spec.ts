@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { ROOT, VERSION } from '../installed/empty-folder';
 import { installed } from './acceptance';
-import { guide, Helm } from './deployments/helm';
+import { Helm } from './deployments/helm';
 import { underLoad } from './load';
 import { healthyMembers } from './members';
 
 // These tasks exist only on Kubernetes. Each test continues where the previous one ended.
 
-const helm = new Helm();
-const { terminal } = helm;
-const UPGRADE = 'helm upgrade prod k8s/concordat -n swarms --reuse-values';
-const TEST = 'helm test prod -n swarms --logs';
+const helm = new Helm('operations');
+const { namespace, terminal } = helm;
+const UPGRADE = `helm upgrade prod k8s/concordat -n ${namespace} --reuse-values`;
+const TEST = `helm test prod -n ${namespace} --logs`;
 const MEMBERS = '-l app.kubernetes.io/component=member';
 
 const rolledOut = () => helm.kubectl('rollout status statefulset/prod-concordat --timeout=10m');
@@ -35,9 +35,9 @@ it('keeps no signing key of a member or operator in the cluster', async () => {
 
 it("changes the pods' user id, one member at a time", async () => {
   // Like a Secret of release 0.3.0, these lack the subjects of applications. The next test needs them.
-  await terminal.run("sed -i '/api.state.app/d' identities/*/nats-server.conf", guide('Keys').split('\n').at(-1)!);
+  await terminal.run("sed -i '/api.state.app/d' identities/*/nats-server.conf", helm.guide('Keys').split('\n').at(-1)!);
   const ready = terminal.start(
-    `kubectl -n swarms get statefulset prod-concordat --watch -o 'jsonpath={.status.readyReplicas}{"\\n"}'`,
+    `kubectl -n ${namespace} get statefulset prod-concordat --watch -o 'jsonpath={.status.readyReplicas}{"\\n"}'`,
   );
   const ids = ['runAsUser', 'runAsGroup', 'fsGroup'].map((name) => `podSecurityContext.${name}=1000680000`).join();
   await underLoad(helm, () => terminal.run(`${UPGRADE} --set ${ids} --wait --timeout 10m`));
@@ -49,11 +49,12 @@ it("changes the pods' user id, one member at a time", async () => {
 });
 
 it("serves a pod with the client's Secret over NATS, with this release's permissions", async () => {
-  const manifest = guide('Admit an agent', 'yaml')
+  const manifest = helm
+    .guide('Admit an agent', 'yaml')
     .replace('secretName: payer', 'secretName: prod-concordat-client')
     .replace(/( +)image: .*/, `$1image: concordat/cli:${VERSION}\n$1command: [sleep, infinity]`);
   terminal.write('payer.yaml', manifest);
-  await terminal.run(guide('Admit an agent').split('\n').at(-1)!);
+  await terminal.run(helm.guide('Admit an agent').split('\n').at(-1)!);
   const response = await terminal.run(
     `${helm.inAgent} node /concordat/app/main.cjs lab req bft.main.api.state.apps {}`,
   );
@@ -64,7 +65,7 @@ it("serves a pod with the client's Secret over NATS, with this release's permiss
 it('permits one eviction at a time', async () => {
   const evict = (name: string) => {
     terminal.write('eviction.json', { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });
-    return helm.kubectl(`create --raw /api/v1/namespaces/swarms/pods/${name}/eviction -f eviction.json`);
+    return helm.kubectl(`create --raw /api/v1/namespaces/${namespace}/pods/${name}/eviction -f eviction.json`);
   };
   const uid = () => helm.kubectl('get pod prod-concordat-1 -o jsonpath={.metadata.uid}');
   const evicted = await uid();
@@ -79,7 +80,7 @@ it('permits one eviction at a time', async () => {
 it('adds a member', async () => {
   await helm.reconnect();
   await underLoad(helm, async () => {
-    await helm.follow(guide('Add a member'));
+    await helm.follow(helm.guide('Add a member'));
     await rolledOut();
   });
   await helm.reconnect();
@@ -89,12 +90,12 @@ it('adds a member', async () => {
 it("tries an agent's rights from its pod", async () => {
   await helm.admitAgent();
   await helm.change('state namespace jobs/ --writer node-0/payer');
-  expect((await helm.follow(guide("Try the agent's rights"))).trim()).toBe('open');
+  expect((await helm.follow(helm.guide("Try the agent's rights"))).trim()).toBe('open');
 });
 
 it('says in `helm test` which members are missing', async () => {
   await terminal.run(
-    'helm get values prod -n swarms -o yaml > reinstall.yaml',
+    `helm get values prod -n ${namespace} -o yaml > reinstall.yaml`,
     `${UPGRADE} --set api.testWaitSeconds=1`,
   );
   await helm.kubectl('scale statefulset/prod-concordat --replicas=2');
@@ -106,8 +107,8 @@ it('runs the provisioning Job again without the offline keys, and waits for a qu
   const secrets = () => helm.kubectl('get secrets -l concordat/identities -o json');
   const before = await secrets();
   await terminal.run(
-    'helm uninstall prod -n swarms --wait --cascade foreground',
-    'helm install prod k8s/concordat -n swarms -f reinstall.yaml',
+    `helm uninstall prod -n ${namespace} --wait --cascade foreground`,
+    `helm install prod k8s/concordat -n ${namespace} -f reinstall.yaml`,
   );
   expect(await terminal.run(TEST)).toContain('The certificate is valid');
   expect((await secrets()) === before).toBe(true);
@@ -119,7 +120,7 @@ it('says in `helm test` that its token is missing', async () => {
 });
 
 it("removes the swarm's keys and volumes, and keeps the agent's", async () => {
-  await helm.follow(guide('Uninstall'));
+  await helm.follow(helm.guide('Uninstall'));
   const left = await helm.kubectl('get secrets,pvc -o name');
   expect(left).not.toContain('prod-concordat');
   expect(left).toContain('state-payer-0');

@@ -1,4 +1,4 @@
 import { acceptUpgrade } from './acceptance';
 import { Helm } from './deployments/helm';
 
-acceptUpgrade(new Helm());
+acceptUpgrade(new Helm('upgrade'));

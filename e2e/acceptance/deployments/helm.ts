@@ -3,13 +3,14 @@ import { until } from '@concordat/until';
 import { ROOT } from '../../installed/empty-folder';
 import { guideAt } from '../guide';
 import type { Job } from '../terminal';
+import { expectEmptyCluster, removeNamespace } from './cluster-cleanup';
 import { Deployment } from './deployment';
 import { startIngressController, TRAEFIK_VALUES } from './ingress-controller';
 
-export const guide = guideAt('k8s/concordat/README.md');
+const chartGuide = guideAt('k8s/concordat/README.md');
 
 const OPTIONS =
-  /concordat setup provision ([^]+?)\nconcordat/.exec(guide('Generating keys outside the cluster'))?.[1] ?? '';
+  /concordat setup provision ([^]+?)\nconcordat/.exec(chartGuide('Generating keys outside the cluster'))?.[1] ?? '';
 const FORWARDED_PORTS = 7;
 const GUARDS = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'];
 /** Pods request little CPU, because they all share one small machine. */
@@ -17,10 +18,16 @@ const SMALL = { resources: { requests: { cpu: '100m' } } };
 
 /** The Helm release `prod`. As on an operator's machine, commands reach it only through forwarded ports. */
 export class Helm extends Deployment {
-  override readonly inAgent = 'kubectl -n swarms exec -i payer-0 --';
+  override readonly inAgent: string;
   readonly swarm = 'main';
   readonly anonymousStatus = 401;
   private forwards: Job | undefined;
+
+  /** Each suite has its own namespace, which takes the place of the guide's namespace `swarms`. */
+  constructor(readonly namespace: string) {
+    super();
+    this.inAgent = `kubectl -n ${namespace} exec -i payer-0 --`;
+  }
 
   async install(root: string): Promise<void> {
     this.useRelease(root);
@@ -30,7 +37,7 @@ export class Helm extends Deployment {
       guards: Object.fromEntries(GUARDS.map((name) => [name, SMALL])),
       nats: { ...SMALL, image: this.terminal.env['NATS_IMAGE'] },
     });
-    await this.follow(guide('Install with tokens').replace('-f prod.yaml', '$& -f test-host.json'));
+    await this.follow(this.guide('Install with tokens').replace('-f prod.yaml', '$& -f test-host.json'));
     // The guide describes the command of this checkout.
     this.terminal.installCommand(ROOT);
     await this.connect();
@@ -38,16 +45,16 @@ export class Helm extends Deployment {
 
   async upgrade(): Promise<void> {
     this.useRelease(ROOT);
-    await this.follow(guide('Renew TLS certificates'));
-    await this.follow(guide('Upgrade'));
+    await this.follow(this.guide('Renew TLS certificates'));
+    await this.follow(this.guide('Upgrade'));
     await this.reconnect();
-    await this.follow(guide('Switch the protocol'));
+    await this.follow(this.guide('Switch the protocol'));
   }
 
   /** A forwarded port ends with its pod, so the load uses the members' Service. */
   async loadContext(): Promise<string> {
     await this.operator(
-      'context add load --replace --from identities/client --token-file test-token.txt --server https://prod-concordat.swarms:8002',
+      `context add load --replace --from identities/client --token-file test-token.txt --server https://prod-concordat.${this.namespace}:8002`,
     );
     return 'load';
   }
@@ -57,50 +64,53 @@ export class Helm extends Deployment {
   }
 
   async admitAgent(): Promise<void> {
-    this.terminal.write('payer.yaml', guide('Admit an agent', 'yaml'));
-    await this.follow(guide('Admit an agent'));
+    this.terminal.write('payer.yaml', this.guide('Admit an agent', 'yaml'));
+    await this.follow(this.guide('Admit an agent'));
   }
 
   async replaceAgentKey(): Promise<void> {
-    await this.follow(guide("Replace an agent's key"));
+    await this.follow(this.guide("Replace an agent's key"));
   }
 
   async inviteApprover(): Promise<string> {
     const { terminal } = this;
-    terminal.write('approvers.yaml', guide('Invite an approver', 'yaml'));
+    terminal.write('approvers.yaml', this.guide('Invite an approver', 'yaml'));
     terminal.write('traefik-values.json', TRAEFIK_VALUES);
-    await startIngressController(terminal);
+    await startIngressController(terminal, this.namespace);
     const output = await this.follow(
-      guide('Invite an approver').replace('-f approvers.yaml', '$& -f traefik-values.json'),
+      this.guide('Invite an approver').replace('-f approvers.yaml', '$& -f traefik-values.json'),
     );
     await until('the Ingress', async () => (await this.statusAtIngress('/approve')) === '200');
     return output;
   }
 
   async replaceMemberKey(): Promise<void> {
-    await this.follow(guide('Replace a member'));
+    await this.follow(this.guide('Replace a member'));
     await this.kubectl('wait --for=condition=Ready pod/prod-concordat-0 --timeout=3m');
     await this.reconnect();
   }
 
   async restore(): Promise<void> {
-    await this.follow(guide('Start from a snapshot'));
+    await this.follow(this.guide('Start from a snapshot'));
     await this.connect();
-    await this.follow(guide("Update an agent's addresses"));
+    await this.follow(this.guide("Update an agent's addresses"));
   }
 
   async remove(): Promise<void> {
-    await this.terminal.run('kubectl delete namespace swarms --ignore-not-found');
+    // A command of a test that has timed out may still be running, and could create objects again.
+    await this.terminal.close();
+    await removeNamespace(this.terminal, this.namespace);
+    await expectEmptyCluster(this.terminal);
   }
 
   override async reconnect(): Promise<void> {
     await this.forwards?.stop();
-    this.forwards = this.terminal.start(`${guide('Forward the ports')}\nwait`);
+    this.forwards = this.terminal.start(`${this.guide('Forward the ports')}\nwait`);
     await this.forwards.prints(new RegExp(`(Forwarding from 127[^]*){${FORWARDED_PORTS}}`));
   }
 
   kubectl(line: string): Promise<string> {
-    return this.terminal.run(`kubectl -n swarms ${line}`);
+    return this.terminal.run(`kubectl -n ${this.namespace} ${line}`);
   }
 
   statusAtIngress(path: string): Promise<string> {
@@ -108,9 +118,16 @@ export class Helm extends Deployment {
     return this.terminal.run(`curl ${options} 'https://approve.example.com${path}'`);
   }
 
+  /** Returns the first code block in a section of the chart's guide, for this namespace. */
+  guide(heading: string, language?: string): string {
+    return chartGuide(heading, language)
+      .replace('OPTIONS', OPTIONS)
+      .replace(/\bswarms\b/g, this.namespace);
+  }
+
   /** Runs a block of the guide, and returns the output of its last commands. */
   async follow(block: string): Promise<string> {
-    const [before = '', after] = block.replace('OPTIONS', OPTIONS).split('# Forward the ports again.');
+    const [before = '', after] = block.split('# Forward the ports again.');
     const output = await this.terminal.run(before);
     if (after === undefined) return output;
     await this.reconnect();
@@ -118,7 +135,7 @@ export class Helm extends Deployment {
   }
 
   private async connect(): Promise<void> {
-    await this.terminal.run(guide('Keys'), guide('Connect from your machine'));
+    await this.terminal.run(this.guide('Keys'), this.guide('Connect from your machine'));
     await this.reconnect();
   }
 
