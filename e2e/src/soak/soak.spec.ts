@@ -2,13 +2,14 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { until } from '@concordat/until';
+import { MIX, SINGLE_WORKLOADS } from '../schedules/workload-cases';
 import { cutPower } from '../testing/process-tree';
 import { ROOT } from '../testing/swarm';
 import { SeedLog } from './seed-log';
-import { findSeededSuites } from './seeded-suites';
+import { findSeededSuites, JEST } from './seeded-suites';
 import { soak, type SoakPlan } from './soak';
 
 /** Creates a repository with one commit, whose simulator is the given program. */
@@ -71,7 +72,38 @@ describe('the log of a soak run', () => {
   });
 });
 
+/** Returns the plan of a whole run in which each checklist has one event, and Jest finds one seeded suite. */
+function wholeRunWith(mixedHits: number): SoakPlan {
+  const events = Object.fromEntries(SINGLE_WORKLOADS.map(({ field }) => [field, { event: 1 }]));
+  const coverage = { coverage: {}, uncovered: [], surprising: [] };
+  const report = { schedules: 1_000_000, ...coverage, ...events, mixed: { event: mixedHits } };
+  const plan = checkoutWith(`console.log('${JSON.stringify(report)}');`);
+  const jestFile = join(plan.root, JEST);
+  mkdirSync(dirname(jestFile), { recursive: true });
+  writeFileSync(jestFile, "if (process.argv.includes('--listTests')) console.log(process.cwd() + '/a.spec.ts');");
+  writeFileSync(join(plan.root, 'a.spec.ts'), "import 'fast-check';");
+  return { ...plan, options: [] };
+}
+
 describe('a soak run', () => {
+  it('without options runs each search with both engines, and then the suites', () => {
+    const plan = wholeRunWith(1);
+    soak(plan, jest.fn());
+    const passed = entriesOf(plan.logFile).flatMap(({ event, command }) => (event === 'passed' ? command : []));
+    for (const engine of ['pbft', 'hotstuff'])
+      for (const { flags } of [{ flags: [] }, ...SINGLE_WORKLOADS, MIX])
+        expect(passed).toContainEqual(expect.stringContaining(['--engine', engine, ...flags, '--seed'].join(' ')));
+    expect(passed.slice(-3)).toEqual([
+      expect.stringMatching(/^CONCORDAT_SEED=\d+ node .* a\.spec\.ts$/),
+      expect.stringMatching(/^TWINS_STRIDE=1 node .*twins/),
+      expect.stringMatching(/^ATTACKED_NODES=7 node .*attacks/),
+    ]);
+  });
+
+  it('fails if a search leaves its checklist incomplete', () => {
+    expect(() => soak(wholeRunWith(0), jest.fn())).toThrow(/^mixed: .* did not reach these cases: event$/);
+  });
+
   it.each([
     ['a violation', { violations: [{ rule: 'agreement', replay: 'simulate --seed 5' }] }, 'simulate --seed 5'],
     ['an undetected planted defect', { violations: [], canary: { unseen: ['one-vote'] } }, 'one-vote'],
