@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { checksOf } from '../tools/checks/full-plan.mjs';
 import { partsOf } from '../tools/checks/parts.mjs';
 import { findSpecs } from '../tools/checks/specs.mjs';
+import { TestCode } from '../tools/checks/test-code.mjs';
 import { OPTIONS } from '../tools/jest/surroundings.cjs';
 import { MUTANTS } from '../tools/mutants/table/index.mjs';
 import { ROOT, ensureDependencies, ensureNode } from './ensure.mjs';
@@ -28,7 +29,8 @@ export async function readTestPlan(env) {
   const { Passes } = await import('../tools/checks/passes.mjs');
 
   const workspace = await readWorkspace(ROOT);
-  const checks = checksOf(findSpecs(ROOT), MUTANTS, SETTING);
+  const sharesSwarm = (spec) => new TestCode(spec, workspace).imports('e2e/src/testing/shared-swarm.ts');
+  const checks = checksOf(findSpecs(ROOT), MUTANTS, { ...SETTING, sharesSwarm });
   const times = JSON.parse(readFileSync(TIMES_FILE, 'utf8'));
   const settings = Object.fromEntries(OPTIONS.map((name) => [name, env[name] || undefined]));
   return { workspace, checks, times, parts: partsOf(checks, times), passes: new Passes(workspace, settings) };

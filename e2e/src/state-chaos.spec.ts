@@ -12,8 +12,7 @@ import { KeyWatcher, outOfOrder, readsOfWatcher, StateLoad } from './testing/sta
 
 /** CHAOS_MINUTES sets the duration. */
 const DURATION_MS = numberFrom('CHAOS_MINUTES', 1) * 60_000;
-/** The seed also selects the engine, so runs with fresh seeds cover both. */
-const ENGINE = SEED % 2 === 0 ? 'pbft' : 'hotstuff';
+const ENGINES = ['pbft', 'hotstuff'] as const;
 /** On a slow machine, the run is extended by up to this time, until the counts in `ENOUGH` are reached. */
 const OVERTIME_MS = 480_000;
 const ENOUGH = { answered: 200, changes: 60, handOvers: 10, staleRefused: 1, kindsOfFaults: MEMBER_FAULTS.length };
@@ -21,7 +20,7 @@ const ENOUGH = { answered: 200, changes: 60, handOvers: 10, staleRefused: 1, kin
 const TTL_MS = 3_000;
 const CALL_MS = 2_000;
 
-describe(`the shared state under random faults (CONCORDAT_SEED=${String(SEED)}, ${ENGINE})`, () => {
+describe.each(ENGINES)(`the shared state under random faults (CONCORDAT_SEED=${String(SEED)}, %s)`, (engine) => {
   let chaos: ChaosSwarm;
   let resource: FencedResource;
   let load: StateLoad;
@@ -31,7 +30,7 @@ describe(`the shared state under random faults (CONCORDAT_SEED=${String(SEED)}, 
   const struck = new Set<string>();
 
   beforeAll(async () => {
-    chaos = await ChaosSwarm.start(ENGINE);
+    chaos = await ChaosSwarm.start(engine);
     const { swarm, broker } = chaos;
     const servers = swarm.members.map(({ url }) => url);
     const genesis = genesisToJson(swarm.genesis);
@@ -94,7 +93,7 @@ describe(`the shared state under random faults (CONCORDAT_SEED=${String(SEED)}, 
       const { history } = load;
       const unknown = history.filter(({ answer }) => answer === 'unknown').length;
       process.stderr.write(
-        `state chaos: ${ENGINE}, seed ${String(SEED)}: ${JSON.stringify({ ...happened(), unknown })}\n`,
+        `state chaos: ${engine}, seed ${String(SEED)}: ${JSON.stringify({ ...happened(), unknown })}\n`,
       );
       expect(findAnomaly(history)).toBeUndefined();
       // Ignore changes after revision `last`. A write that got no response may be executed after that revision, and the

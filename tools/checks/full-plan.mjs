@@ -18,6 +18,7 @@ export const GROUPS = {
   models: 'any',
   mutants: 'any',
   processes: 'any',
+  'shared-swarm': 'any',
   'current-nats': 'any',
   releases: 'any',
   acceptance: 'packaging',
@@ -81,16 +82,22 @@ const BROKER_SUITES = [
  *
  * @param {readonly string[]} specs all spec files
  * @param {readonly Mutant[]} mutants
- * @param {Setting} setting
+ * @param {Setting & { sharesSwarm: (spec: string) => boolean }} setting
  * @returns {Check[]}
  */
-export function checksOf(specs, mutants, { reporter, node }) {
+export function checksOf(specs, mutants, { reporter, node, sharesSwarm }) {
   const onKubernetes = specsAt(KUBERNETES_SUITES, specs);
 
+  /** @param {string} spec */
+  function groupOf(spec) {
+    if (onKubernetes.includes(spec)) return 'kubernetes';
+    // Among other suites, the shared swarm would idle, and each part would start its own.
+    return kindOf(spec) === 'processes' && sharesSwarm(spec) ? 'shared-swarm' : GROUP_OF_KIND[kindOf(spec)];
+  }
   /** @param {string} spec @returns {Check} */
   const suite = (spec) => ({
     name: spec,
-    group: onKubernetes.includes(spec) ? 'kubernetes' : GROUP_OF_KIND[kindOf(spec)],
+    group: groupOf(spec),
     step: jestStep(kindOf(spec), reporter),
     spec,
     runs: kindOf(spec) === 'unit' ? 'sources' : 'product',

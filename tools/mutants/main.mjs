@@ -9,7 +9,6 @@ import { endWorkers, runSeeds, runTest } from './killers.mjs';
 import { KNOWN_SEEDS, seedKillersOf } from './known-seeds.mjs';
 import patchModule from './patch.cjs';
 import { failureText, killRow } from './report.mjs';
-import { recentFiles, sampleOf } from './sample.mjs';
 import { selfChecks } from './self-check.mjs';
 import { MUTANTS } from './table/index.mjs';
 
@@ -96,21 +95,20 @@ function bySpecFile(mutants) {
  * @param {object} options
  * @param {() => string} options.newFolder
  * @param {boolean} options.isVerbose whether to print each result instead of the progress
- * @param {boolean} options.hasBaseline whether to check the runner itself, and the killers without their mutants
  */
-async function runMutants(mutants, { newFolder, isVerbose, hasBaseline }) {
+async function runMutants(mutants, { newFolder, isVerbose }) {
   const result = { kills: /** @type {Kill[]} */ ([]), failures: new Set(/** @type {string[]} */ ([])), passed: 0 };
   const check = async (/** @type {() => Promise<string | undefined>} */ selfCheck) => {
     const failure = await selfCheck();
     if (failure !== undefined) result.failures.add(failure);
   };
-  if (hasBaseline) await inParallel(selfChecks(newFolder), check);
+  await inParallel(selfChecks(newFolder), check);
   if (result.failures.size > 0) return result;
 
-  const baseline = hasBaseline ? new Baseline(mutants, newFolder()) : undefined;
+  const baseline = new Baseline(mutants, newFolder());
   const failureOf = async (/** @type {Kill} */ kill) => {
     if (kill.verdict !== 'killed') return failureText(kill);
-    const failure = await baseline?.failureOf(kill);
+    const failure = await baseline.failureOf(kill);
     return failure && `without any mutant: ${failure}`;
   };
   let finished = 0;
@@ -126,7 +124,7 @@ async function runMutants(mutants, { newFolder, isVerbose, hasBaseline }) {
         hasPassed &&= failure === undefined;
       }
       if (hasPassed) result.passed++;
-      if (hasPassed && hasBaseline) recordPass(mutant, performance.now() - startedMs);
+      if (hasPassed) recordPass(mutant, performance.now() - startedMs);
       if (isVerbose) console.log(kills.map(killRow).join('\n'));
       else if (++finished % PROGRESS_INTERVAL === 0) console.log(`${finished} of ${mutants.length} mutants`);
     }
@@ -158,25 +156,24 @@ const outdatedSeeds = (kills) =>
         `warning: a stored seed is out of date: run \`node tools/mutants/main.mjs --learn ${mutant.name}\``,
     );
 
-/** @param {readonly string[]} names @param {{ readonly recent?: boolean }} options */
-function select(names, { recent }) {
+/** @param {readonly string[]} names */
+function select(names) {
   const unknown = names.filter((name) => !MUTANTS.some((mutant) => mutant.name === name));
   if (unknown.length > 0) throw new Error(`no mutant is called ${unknown.join(', ')}`);
-  if (names.length > 0) return MUTANTS.filter(({ name }) => names.includes(name));
-  return recent ? sampleOf(MUTANTS, recentFiles(ROOT)) : MUTANTS;
+  return names.length > 0 ? MUTANTS.filter(({ name }) => names.includes(name)) : MUTANTS;
 }
 
 /**
- * `node main.mjs [--learn] [--recent | NAME...]` runs all mutants, those of recently changed files, or
- * the named ones. `--list` prints the rule that each mutant breaks.
+ * `node main.mjs [--learn] [NAME...]` runs all mutants, or the named ones. `--list` prints the rule that each mutant
+ * breaks.
  */
 async function main() {
   const flag = /** @type {const} */ ({ type: 'boolean' });
   const { values: options, positionals: names } = parseArgs({
-    options: { list: flag, learn: flag, recent: flag },
+    options: { list: flag, learn: flag },
     allowPositionals: true,
   });
-  const chosen = select(names, options);
+  const chosen = select(names);
   if (options.list) {
     for (const { section, name, rule } of chosen) console.log(`${section}\t${name}\t${rule}`);
     return;
@@ -189,8 +186,7 @@ async function main() {
   const newFolder = () => mkdtempSync(join(base, 'bundle-'));
   try {
     const fit = chosen.filter(({ name }) => !unfit.some((text) => text.startsWith(`${name}: `)));
-    // The gate runs its own tests without any mutant.
-    const run = await runMutants(fit, { newFolder, isVerbose: report === undefined, hasBaseline: !options.recent });
+    const run = await runMutants(fit, { newFolder, isVerbose: report === undefined });
     if (options.learn) learn(run.kills);
     const { passed } = run;
     const failures = [...unfit.map((text) => `MUTANT DOES NOT FIT ${text}`), ...run.failures];

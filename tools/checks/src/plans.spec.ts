@@ -4,7 +4,7 @@ import { gatePlanOf } from '../gate-plan.mjs';
 import { findSpecs, tierOf } from '../specs.mjs';
 import type { Step } from '../types';
 
-const SETTING = { reporter: 'reporter.cjs', node: '24.0.0', hasVectors: false };
+const SETTING = { reporter: 'reporter.cjs', node: '24.0.0', hasVectors: false, sharesSwarm: () => false };
 const specsOf = (steps: readonly Step[]) => steps.flatMap(({ specs = [] }) => specs).sort();
 const specs = findSpecs(resolve(__dirname, '../../..'));
 const specsInGroups = (isWanted: (group: string) => boolean) =>

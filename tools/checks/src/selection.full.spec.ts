@@ -117,6 +117,12 @@ describe('the checks that a planted change selects', () => {
   });
 });
 
+it('the suites that use the shared swarm, also through other test code, are one group', () => {
+  const names = namesOf(checks.filter(({ group }) => group === 'shared-swarm'));
+  expect(names).toEqual(expect.arrayContaining(['e2e/src/tickets-python.spec.ts', 'e2e/src/ticket-databases.spec.ts']));
+  expect(names).not.toContain(CHAOS);
+});
+
 describe('the inputs of a stored pass', () => {
   it('include the sources that `.ci/affected` leaves to other checks, so that a release omits nothing', () => {
     const inputs = new Inputs(workspace);
