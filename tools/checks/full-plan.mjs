@@ -25,6 +25,7 @@ export const GROUPS = {
   packages: 'packaging',
   platforms: 'packaging',
   operations: 'packaging',
+  overload: 'alone',
   kubernetes: 'alone',
 };
 
@@ -46,6 +47,14 @@ const KUBERNETES_SUITES = [
   'e2e/acceptance/helm.spec.ts',
   'e2e/acceptance/helm-operations.spec.ts',
   'e2e/acceptance/helm-upgrade.spec.ts',
+];
+
+/** These suites load both cores, and require that no production timeout expires. Other load could make one expire. */
+const OVERLOAD_SUITES = [
+  'e2e/src/application-burst.spec.ts',
+  'e2e/src/application-overload.spec.ts',
+  'e2e/src/applications/determinism.spec.ts',
+  'e2e/src/overload.spec.ts',
 ];
 
 /** The suites that depend on the NATS server's behaviour, as files or directories. They run again on a current server. */
@@ -87,10 +96,12 @@ const BROKER_SUITES = [
  */
 export function checksOf(specs, mutants, { reporter, node, sharesSwarm }) {
   const onKubernetes = specsAt(KUBERNETES_SUITES, specs);
+  const overloading = specsAt(OVERLOAD_SUITES, specs);
 
   /** @param {string} spec */
   function groupOf(spec) {
     if (onKubernetes.includes(spec)) return 'kubernetes';
+    if (overloading.includes(spec)) return 'overload';
     // Among other suites, the shared swarm would idle, and each part would start its own.
     return kindOf(spec) === 'processes' && sharesSwarm(spec) ? 'shared-swarm' : GROUP_OF_KIND[kindOf(spec)];
   }

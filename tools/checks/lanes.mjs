@@ -5,7 +5,7 @@ import { totalSeconds } from './parts.mjs';
 /** @import { Check, Part } from './types' */
 
 /**
- * Runs two parts at a time, because most suites with real processes leave a core idle. The parts that need an idle
+ * Runs two parts at a time, because suites with real processes often leave a core idle. The parts that need an idle
  * machine come first, one after another.
  *
  * @param {readonly Part[]} parts

@@ -102,7 +102,7 @@ export function leftToOthers({ group, spec = '', script }, projects) {
     const used = [...simulator, 'cli', 'lab', 'e2e'];
     return [...roots(({ name }) => !used.includes(name)), ...CLIENTS, ...DEPLOYMENT_FILES];
   }
-  if (['processes', 'shared-swarm', 'releases'].includes(group)) return [...engines, ...DEPLOYMENT_FILES];
+  if (['processes', 'shared-swarm', 'overload', 'releases'].includes(group)) return [...engines, ...DEPLOYMENT_FILES];
   // docker-compose.yml states which version is current.
   if (group === 'current-nats') return [...pure, ...DEPLOYMENT_FILES.filter((path) => path !== 'docker-compose.yml')];
   if (group === 'kubernetes' || OTHER_DEPLOYMENTS.includes(spec) || spec.startsWith('k8s/'))

@@ -49,9 +49,10 @@ describe.each(FORMATS)('a bundle by esbuild (format: %s, minified: %s)', (format
   });
 
   it('keeps the names of errors, and warns of a default kind only if functions are renamed', async () => {
+    // A method keeps its name. The minifier could give a function one that is no valid kind, such as `$D`.
     const source = `
       import { requireApproval } from '@concordat/client';
-      function refund(format) {}
+      const { refund } = { refund(format) {} };
       requireApproval(refund, { waitMs: 0 })('${format}').catch(({ name, code }) => console.log(name, code));`;
     const output = await project.start('node', await bundle(source)).ended;
     expect(output).toContain('StateError STILL_WAITING');
