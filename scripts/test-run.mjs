@@ -1,7 +1,6 @@
 // The set-up and the summary that `npm test`, `.ci/run`, `.ci/full` and `.ci/affected` share.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EMPTY_REPORT, summaryOf, withFailure } from '../tools/checks/report.mjs';
 import { startStopwatch } from '../tools/testing/stopwatch.cjs';
@@ -11,6 +10,7 @@ import { givenSetting } from './given.mjs';
 /** @import { Report } from '../tools/checks/types' */
 
 const SEED_MAX = 2 ** 31 - 1;
+const BYTECODE_CACHE = join(ROOT, '.concordat', 'checks', 'bytecode');
 export const DEFAULT_SEED = '1';
 
 /** @type {import('../tools/checks/gate-plan.mjs').Setting} */
@@ -47,10 +47,11 @@ export async function withSetUp(run) {
   ensureBuilt();
   const natsServer = ensureNatsServer();
   // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves a third of each start.
-  const cache = mkdtempSync(join(tmpdir(), 'concordat-bytecode-'));
-  process.once('exit', () => rmSync(cache, { recursive: true, force: true, maxRetries: 3 }));
+  const cache = process.env.NODE_COMPILE_CACHE ?? BYTECODE_CACHE;
   const env = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: cache, CONCORDAT_SEED: seed };
   const report = await run(env);
+  // An interrupted run leaves the cache to the next run, because its steps write to it until they have ended.
+  if (process.env.NODE_COMPILE_CACHE === undefined) rmSync(cache, { recursive: true, force: true, maxRetries: 3 });
   return { ...report, steps: [...report.steps, { name: 'total, with set-up', ...elapsed() }] };
 }
 

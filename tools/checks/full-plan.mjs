@@ -7,20 +7,21 @@ import { kindOf, specsAt, tierOf } from './specs.mjs';
 
 /**
  * The groups of `.ci/full`, and where each may run. `alone` needs an idle machine. `packaging` writes packages or
- * images, so two such groups never run together.
+ * images, so two such groups never run together. The groups with the longest checks start first, so that both lanes end
+ * together.
  *
  * @type {Record<string, 'alone' | 'packaging' | 'any'>}
  */
 export const GROUPS = {
   gate: 'alone',
-  units: 'any',
-  schedules: 'any',
-  models: 'any',
-  mutants: 'any',
+  releases: 'any',
   processes: 'any',
   'shared-swarm': 'any',
   'current-nats': 'any',
-  releases: 'any',
+  models: 'any',
+  schedules: 'any',
+  units: 'any',
+  mutants: 'any',
   acceptance: 'packaging',
   packages: 'packaging',
   platforms: 'packaging',
