@@ -90,6 +90,7 @@ describe('a stored pass', () => {
     ['libs/core/b/src/b.ts', false],
     ['package-lock.json', false],
     ['unknown/file', false],
+    ['libs/core/c/golden/messages.json', false],
     [SECOND, true],
     ['libs/core/c/src/c.ts', true],
     ['docs/guide.md', true],
@@ -110,6 +111,17 @@ describe('a stored pass', () => {
     const folder = join(root, '.concordat/checks/passes');
     for (const name of readdirSync(folder)) writeFileSync(join(folder, name), '');
     expect(readPasses().has(check)).toBe(false);
+  });
+
+  it('of a mutant counts only for the same patch', () => {
+    const mutantWith = (replace: string) => {
+      const patches = [{ file: 'libs/core/a/src/a.ts', find: 'old', replace }];
+      const mutant = { name: 'a', patches, killers: [{ kind: 'test', file: FIRST }] };
+      return { name: 'mutant a', group: 'mutants', step: check.step, runs: 'sources', mutant } as Check;
+    };
+    readPasses().add([{ check: mutantWith('one'), wallMs: 1 }]);
+    expect(readPasses().has(mutantWith('one'))).toBe(true);
+    expect(readPasses().has(mutantWith('other'))).toBe(false);
   });
 
   it('counts only for the same check, command and seed', () => {

@@ -87,6 +87,13 @@ describe('the checks that a planted change selects', () => {
     },
   );
 
+  it('include a suite whose code imports the file, although its group leaves that library to other checks', () => {
+    const helm = checks.find(({ name }) => name === HELM)!;
+    const importing = { ...helm, spec: 'libs/core/protocol/src/epochs/quorum.spec.ts' };
+    const selected = selectChecks([helm, importing], ['libs/core/protocol/src/epochs/quorum.ts'], workspace);
+    expect([...selected.keys()]).toEqual([importing]);
+  });
+
   it('are none without a change', () => {
     expect(selectedBy()).toEqual([]);
   });
