@@ -7,6 +7,9 @@ import { expectAllThere } from './testing/load';
 import { ReadinessWatch, ready } from './testing/readiness';
 import { Swarm } from './testing/swarm';
 
+/** Far fewer sequences than the 128 by which a ready member may lag. */
+const SPREAD_MAX = 8;
+
 describe('tracing and graceful shutdown', () => {
   let swarm: Swarm;
   let watcher: SwarmClient;
@@ -42,6 +45,13 @@ describe('tracing and graceful shutdown', () => {
       return watching.catch(() => undefined);
     });
     return { cursors, seen };
+  }
+
+  /** Returns by how many sequences the last member is behind the first. */
+  async function spreadOfExecution(): Promise<number> {
+    const responses = await Promise.all(swarm.members.map((member) => member.get('/api/v1/cluster/status')));
+    const executed = responses.map(({ body }) => Number(body['executed_sequence']));
+    return Math.max(...executed) - Math.min(...executed);
   }
 
   it("the trace of a proposal links the caller's span to spans from all four members", async () => {
@@ -81,7 +91,7 @@ describe('tracing and graceful shutdown', () => {
       member.start();
       await ready(member);
       // A ready member may lag by up to a window, and then fall behind again. The chart has `minReadySeconds` for this.
-      await swarm.decideEverywhere(`${member.name} has caught up`);
+      await until(`${member.name} has caught up`, async () => (await spreadOfExecution()) <= SPREAD_MAX);
     }
     await load.more();
     await Promise.all([load.stop(), readiness.stop()]);
