@@ -8,6 +8,11 @@ import { metric } from './testing/metrics';
 import { Swarm } from './testing/swarm';
 
 const CALLERS = 64;
+/**
+ * Only one member runs a local query, so each member needs its own callers. A member rejects a query that has waited for
+ * two seconds, and a fast machine runs 64 loops in that time.
+ */
+const LOCAL_CALLERS = 256;
 const TTL_MS = 4_000;
 const FLOOD_MS = 2 * TTL_MS;
 const LOOP =
@@ -61,12 +66,11 @@ describe.each(['pbft', 'hotstuff'] as const)('a %s swarm with faulty application
     ['unordered queries', 'query', { function: 'loop' }],
     ['local queries', 'query', { function: 'local', read: 'any' }],
     ['calls', 'call', { function: 'loop', timeout_ms: 4_000 }],
-  ])('keeps its leader and its locks, and serves others while 64 callers loop (%s)', async (name, route, fields) => {
+  ])('keeps its leader and its locks, and serves others while many callers loop (%s)', async (name, route, fields) => {
     const lock = await client.state.lock(name, { ttlMs: TTL_MS });
     const before = await viewChanges();
     const urls = swarm.members.map(({ url }) => `${url}/api/v1/apps/${route}`);
-    // Only one member runs a local query, so each member needs its own callers to be overloaded.
-    const callers = 'read' in fields ? CALLERS * urls.length : CALLERS;
+    const callers = 'read' in fields ? LOCAL_CALLERS * urls.length : CALLERS;
     const args = [join(__dirname, 'testing/busy-readers.mjs'), String(callers), String(FLOOD_MS), ...urls];
     const env = { BODY: JSON.stringify({ app: 'broken', ...fields }) };
     const [{ stdout }] = await Promise.all([
