@@ -8,14 +8,15 @@ import { GROUPS } from './full-plan.mjs';
 /** The longest part, unless a single check is longer or the group is not divided. */
 export const PART_SECONDS = 600;
 /** The assumed time of a unit suite or a mutant that has no stored time. */
-const SHORT_SECONDS = 1;
+const SHORT_SECONDS = 0.6;
 /** The time of a shorter unit suite or mutant is not stored, because there are thousands. */
 const STORED_FROM_SECONDS = 5;
 /** The assumed time of any other new check. */
 const NEW_SECONDS = 30;
 
-/** @param {Check} check @param {Times} times */
-const secondsOf = ({ name, runs }, times) => times[name] ?? (runs === 'sources' ? SHORT_SECONDS : NEW_SECONDS);
+/** Returns a check's share of its part's time. Unit suites and mutants run two at a time. @param {Check} check @param {Times} times */
+const secondsOf = ({ name, runs }, times) =>
+  runs === 'sources' ? (times[name] ?? SHORT_SECONDS) / 2 : (times[name] ?? NEW_SECONDS);
 
 /** @param {readonly Check[]} checks @param {Times} times */
 export const totalSeconds = (checks, times) => checks.reduce((sum, check) => sum + secondsOf(check, times), 0);

@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { DEVELOPMENT_TOOLS, Inputs, OUTSIDE_THE_SOURCES, SUITE_DIRECTORIES } from '../inputs.mjs';
 import { selectChecks } from '../selection.mjs';
 import { isAt } from '../specs.mjs';
-import { CLIENTS, DEPLOYMENT_FILES, ENGINES, ON_A_HEALTHY_SWARM, OTHER_DEPLOYMENTS } from '../subjects.mjs';
+import {
+  CLIENTS,
+  DEPLOYMENT_FILES,
+  ENGINES,
+  NOT_ABOUT_THE_ENGINES,
+  OTHER_DEPLOYMENTS,
+  SPECIFICATION,
+} from '../subjects.mjs';
 import type { Check, Workspace } from '../types';
 
 let checks: Check[];
@@ -72,6 +79,7 @@ describe('the checks that a planted change selects', () => {
     ['docs/operating/docker.md', [COMPOSE], [CHAOS]],
     ['docs/examples/task-board.mjs', ['e2e/src/applications/lifecycle.spec.ts', 'examples'], [AGREEMENT]],
     ['README.md', ['e2e/installed/readme-approval.spec.ts', WINDOWS], [CHAOS]],
+    ['docs/specification/consensus.md', [], ['e2e/released/own-programs.spec.ts', CHAOS]],
     ['CHANGELOG.md', ['e2e/released/own-programs.spec.ts'], [CHAOS, UP]],
   ])('are right for %s', (file, wanted, unwanted) => {
     const selected = namesOf(selectedBy(file));
@@ -144,16 +152,16 @@ describe('the lists of the selection', () => {
     const files = [...workspace.hashes.keys()];
     const paths = [
       ...[DEVELOPMENT_TOOLS, OUTSIDE_THE_SOURCES, SUITE_DIRECTORIES],
-      ...[CLIENTS, DEPLOYMENT_FILES, ENGINES, ON_A_HEALTHY_SWARM, OTHER_DEPLOYMENTS],
+      ...[CLIENTS, DEPLOYMENT_FILES, ENGINES, NOT_ABOUT_THE_ENGINES, OTHER_DEPLOYMENTS, SPECIFICATION],
     ].flat();
     expect(paths.filter((path) => !files.some((file) => isAt(file, path)))).toEqual([]);
   });
 
-  it('count no suite that tests a failover among those on a healthy swarm', () => {
+  it('count no suite that tests a failover among those that are not about the engines', () => {
     const testsFailover = (spec: string) =>
       readFileSync(join(workspace.root, spec), 'utf8').includes("timeouts: 'production'");
     const specs = checks.flatMap(({ spec }) => spec ?? []).filter(testsFailover);
     expect(specs.length).toBeGreaterThan(0);
-    expect(specs.filter((spec) => ON_A_HEALTHY_SWARM.some((path) => isAt(spec, path)))).toEqual([]);
+    expect(specs.filter((spec) => NOT_ABOUT_THE_ENGINES.some((path) => isAt(spec, path)))).toEqual([]);
   });
 });
