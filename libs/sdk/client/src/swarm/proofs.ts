@@ -6,10 +6,14 @@ import { type EpochTrust, KnownEpochs, oldestEpochOf } from '../epochs/known-epo
 import { CertificateError } from '../json/json-fields';
 import { verifyDecision, type DecisionProof } from '../decisions/verify-decision';
 import { UnprovenError } from './errors';
+import { pause, PAUSE_MS, unlessAborted } from './waiting';
 
 // This file is also the entry point of the pages.
 export { browserEpochStore } from '../epochs/browser-epoch-store';
 export { AFTER_ALL_EPOCHS } from '../epochs/epoch-chain-format';
+
+/** How long `waitFor` tries. A Byzantine member can delay the rejection of its certificate by this time. */
+const EPOCH_WAIT_MS = 2_000;
 
 function throwAsUnproven(thrown: unknown): never {
   throw thrown instanceof CertificateError
@@ -57,7 +61,19 @@ export class Proofs {
 
   /** Fetches newer epochs if a response names an unknown one. Never rejects. */
   async reach(epoch: unknown): Promise<void> {
-    if (typeof epoch === 'number' && epoch > this.epochs.newest.epoch) await this.catchUp();
+    if (this.isUnknown(epoch)) await this.catchUp();
+  }
+
+  /**
+   * Repeats `reach` until the epoch is known or the time is over. A single fetch may be throttled, fail, or get its
+   * response from a member that lags. Rejects only if the signal aborts.
+   */
+  async waitFor(epoch: unknown, signal: AbortSignal | undefined): Promise<void> {
+    const endMs = performance.now() + EPOCH_WAIT_MS;
+    while (this.isUnknown(epoch) && performance.now() < endMs) {
+      await unlessAborted(this.catchUp(), signal);
+      if (this.isUnknown(epoch)) await pause(PAUSE_MS.first, signal);
+    }
   }
 
   /** Verifies a decision certificate. Rejects with an UnprovenError if it is invalid or belongs to another proposal. */
@@ -74,6 +90,10 @@ export class Proofs {
     if (pinError !== undefined) throw new UnprovenError(pinError.message);
     if (verdict.proposal_id === proposalId) return verdict;
     throw new UnprovenError(`the certificate belongs to ${verdict.proposal_id}, not to ${proposalId}`);
+  }
+
+  private isUnknown(epoch: unknown): boolean {
+    return typeof epoch === 'number' && epoch > this.epochs.newest.epoch;
   }
 
   private epochsFor(signed: unknown): Promise<Epochs> {

@@ -244,7 +244,7 @@ export class SwarmClient extends Closable {
     checkOptions('swarm.decide', options);
     const knownEpoch = this.proofs?.epochs.newest.epoch ?? 0;
     const decision = await (this.signed === undefined
-      ? this.read(await this.submitUnsigned(value, options, true))
+      ? this.read(await this.submitUnsigned(value, options, true), options.signal)
       : this.decisionIn(await this.sign(this.signed, value, options, true), options));
     if (decision.certificate.epoch < knownEpoch)
       throw new UnprovenError(
@@ -456,7 +456,8 @@ export class SwarmClient extends Closable {
   }
 
   private async lookUp(proposalId: string, options: Partial<AskingOptions>): Promise<Decision> {
-    return this.read(await call(this.parts.link, 'get_proposal', { proposal_id: proposalId }, options), proposalId);
+    const answer = await call(this.parts.link, 'get_proposal', { proposal_id: proposalId }, options);
+    return this.read(answer, options.signal, proposalId);
   }
 
   /**
@@ -500,7 +501,7 @@ export class SwarmClient extends Closable {
    * Converts a response into a verified decision. The response must be for the proposal id `asked`, if given. This
    * check is needed because a Byzantine member could return a valid certificate for another proposal.
    */
-  private async read(answer: unknown, asked?: string): Promise<Decision> {
+  private async read(answer: unknown, signal: AbortSignal | undefined, asked?: string): Promise<Decision> {
     const {
       status,
       proposal_id: proposalId,
@@ -515,6 +516,7 @@ export class SwarmClient extends Closable {
     const certificate = fields['certificate'] as DecisionCertificate | undefined;
     if (certificate === undefined) throw new UnprovenError(`the response for ${proposalId} has no certificate`);
     const { sequence, view } = certificate;
+    await this.proofs?.waitFor(certificate.epoch, signal);
     const proof = await this.proofs?.check(certificate, proposalId);
     const { value, text, isExact } =
       proof === undefined
