@@ -43,7 +43,8 @@ function selectsProductCheck(check, inputs, { projects }) {
 function selects(check, inputs, workspace) {
   if (check.mutant !== undefined) return selectsMutant(check.mutant, inputs, workspace);
   if (check.runs === 'product') return selectsProductCheck(check, inputs, workspace);
-  return (file) => inputs.has(check, file);
+  const left = leftToOthers(check, workspace.projects);
+  return (file) => inputs.has(check, file) && !left.some((path) => isAt(file, path));
 }
 
 /**

@@ -1,5 +1,5 @@
-// A check that runs the built product has nearly all sources as inputs. This file states which of them a check leaves to
-// other checks, so that `.ci/affected` can omit it. A release omits nothing.
+// Many checks have nearly all sources as inputs. This file states which of them a check leaves to other checks, so
+// that `.ci/affected` can omit it. A release omits nothing.
 import { isAt } from './specs.mjs';
 
 /** @import { Check, Project } from './types' */
@@ -14,11 +14,13 @@ export const DEPLOYMENT_FILES = ['k8s/', 'docker-compose.yml', 'systemd/', 'tool
 export const SPECIFICATION = 'docs/specification/';
 
 /**
- * The suites that test a client, a command, a page or access rules, and need the engine only to order their requests.
- * None tests a failover, a Byzantine member, overload or catch-up. Some restart or upgrade members, which `chaos`,
- * `upgrade` and `mixed-swarm` do under load. A suite that is not listed runs after every change of an engine.
+ * The suites that test a client, a command, a page, the broker or access rules, and need the engine only to order
+ * their requests. None tests a leader's failure, a Byzantine member, overload or catch-up on real engines. Some restart
+ * or upgrade members, which `chaos`, `upgrade` and `mixed-swarm` do under load. A suite that is not listed runs after
+ * every change of an engine.
  */
 export const NOT_ABOUT_THE_ENGINES = [
+  'apps/cli/',
   'e2e/acceptance/protocol-switch.spec.ts',
   'e2e/acceptance/quarter.spec.ts',
   'e2e/browser/approver-busy.spec.ts',
@@ -59,6 +61,7 @@ export const NOT_ABOUT_THE_ENGINES = [
   'e2e/src/beside-swarm.spec.ts',
   'e2e/src/broker-permissions.spec.ts',
   'e2e/src/broker-refusals.spec.ts',
+  'e2e/src/broker-servers.spec.ts',
   'e2e/src/calls.spec.ts',
   'e2e/src/client-conformance/',
   'e2e/src/client-names.spec.ts',
@@ -119,24 +122,27 @@ export const NOT_ABOUT_THE_ENGINES = [
   'e2e/src/tickets-python.spec.ts',
   'e2e/src/values.spec.ts',
   'e2e/src/wrapped-command.spec.ts',
+  'libs/operations/',
+  'libs/sdk/',
 ];
 
 /** These suites run the steps of `up.spec.ts` in other deployments. */
 export const OTHER_DEPLOYMENTS = ['e2e/acceptance/compose.spec.ts', 'e2e/acceptance/parties.spec.ts'];
 
 /**
- * Returns the files and directories whose changes do not select a check that runs the product.
+ * Returns the files and directories whose changes do not select a suite or script.
  *
  * @param {Check} check @param {readonly Project[]} projects
  * @returns {string[]}
  */
-export function leftToOthers({ group, spec = '', script }, projects) {
+export function leftToOthers({ group, runs, spec = '', script }, projects) {
   /** @param {(project: Project) => boolean} matches */
   const roots = (matches) => projects.filter(matches).map(({ root }) => `${root}/`);
   // A pure library does no I/O, so it behaves alike in every deployment and with every broker.
   const pure = roots(({ tags }) => tags.includes('type:pure'));
   const engines = NOT_ABOUT_THE_ENGINES.some((path) => isAt(spec, path)) ? ENGINES : [];
 
+  if (runs !== 'product') return engines;
   if (group === 'schedules') {
     const simulator = projects.find(({ name }) => name === 'simulator')?.closure ?? [];
     const used = [...simulator, 'cli', 'lab', 'e2e'];

@@ -39,6 +39,7 @@ const mutants = () => checks.filter(({ mutant }) => mutant !== undefined);
 const AGREEMENT = 'libs/core/consensus/src/pbft/agreement.spec.ts';
 const CHAOS = 'e2e/src/chaos.spec.ts';
 const TICKET_CLI = 'e2e/src/ticket-cli.spec.ts';
+const PROVISION = 'apps/cli/src/commands/deployment/provision.full.spec.ts';
 const RUNBOOK = 'e2e/src/runbook.spec.ts';
 const SCHEDULES = 'e2e/src/schedules/workloads.spec.ts';
 const UP = 'e2e/acceptance/up.spec.ts';
@@ -54,10 +55,10 @@ describe('the checks that a planted change selects', () => {
     [
       'libs/core/consensus/src/pbft/agreement.ts',
       [AGREEMENT, 'models', SCHEDULES, CHAOS, MIXED_SWARM, UP],
-      [TICKET_CLI, HELM],
+      [TICKET_CLI, HELM, PROVISION],
     ],
     ['libs/core/consensus/src/hotstuff/deleted.ts', [AGREEMENT, 'models', SCHEDULES, CHAOS], [TICKET_CLI]],
-    ['libs/core/consensus/src/ledger.ts', [AGREEMENT, CHAOS, TICKET_CLI], [HELM]],
+    ['libs/core/consensus/src/ledger.ts', [AGREEMENT, CHAOS, TICKET_CLI, PROVISION], [HELM]],
     ['libs/core/protocol/src/index.ts', [AGREEMENT, 'models', SCHEDULES, TICKET_CLI, PAGE, WINDOWS], [HELM]],
     ['libs/features/shared-state/src/index.ts', [SCHEDULES, TICKET_CLI, MIXED_SWARM, UP], [AGREEMENT]],
     ['libs/platform/nats/src/index.ts', [ON_CURRENT_NATS, CHAOS, COMPOSE, HELM, WINDOWS], [AGREEMENT, SCHEDULES]],
