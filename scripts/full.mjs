@@ -28,7 +28,7 @@ const USAGE = `Usage:
 Options:
   --list     prints the checks and why they are selected, and runs nothing
   --again    also runs the checks that have passed with the same inputs
-  --serial   runs one part at a time instead of two`;
+  --serial   runs one part at a time`;
 
 function readArguments() {
   const flags = ['affected', 'files', 'list', 'again', 'serial', 'save-times', 'help'];

@@ -7,21 +7,20 @@ import { kindOf, specsAt, tierOf } from './specs.mjs';
 
 /**
  * The groups of `.ci/full`, and where each may run. `alone` needs an idle machine. `packaging` writes packages or
- * images, so two such groups never run together. The groups with the longest checks start first, so that both lanes end
- * together.
+ * images, so two such groups never run together. `waiting` uses little more than half a core.
  *
- * @type {Record<string, 'alone' | 'packaging' | 'any'>}
+ * @type {Record<string, 'alone' | 'packaging' | 'any' | 'waiting'>}
  */
 export const GROUPS = {
   gate: 'alone',
   releases: 'any',
-  processes: 'any',
-  'shared-swarm': 'any',
-  'current-nats': 'any',
   models: 'any',
   schedules: 'any',
   units: 'any',
   mutants: 'any',
+  processes: 'waiting',
+  'shared-swarm': 'waiting',
+  'current-nats': 'waiting',
   acceptance: 'packaging',
   packages: 'packaging',
   platforms: 'packaging',

@@ -4,9 +4,12 @@ import { totalSeconds } from './parts.mjs';
 /** @import { Times } from './parts.mjs' */
 /** @import { Check, Part } from './types' */
 
+/** How much longer a part takes among three than among two. */
+const THIRD_LANE_COST = 1.15;
+
 /**
- * Runs two parts at a time, because suites with real processes often leave a core idle. The parts that need an idle
- * machine come first, one after another.
+ * Runs the parts that need an idle machine one after another, and then two parts at a time. The parts that mostly wait
+ * come last, and three of them run at a time when no other part is left.
  *
  * @param {readonly Part[]} parts
  * @param {(part: Part) => Promise<void>} run
@@ -21,11 +24,13 @@ export async function runInLanes(parts, run, isSerial) {
   }
 
   await drain(queueOf('alone'));
-  const any = queueOf('any');
-  await Promise.all([drain(queueOf('packaging')).then(() => drain(any)), isSerial ? undefined : drain(any)]);
+  const [packaging, any, waiting] = [queueOf('packaging'), queueOf('any'), queueOf('waiting')];
+  if (isSerial) return drain([...packaging, ...any, ...waiting]);
+  const lanes = [drain(packaging).then(() => drain(any)), drain(any)];
+  await Promise.all([...lanes, Promise.all(lanes)].map((before) => before.then(() => drain(waiting))));
 }
 
-/** Returns the expected wall time of the checks in two lanes. @param {readonly Check[]} checks @param {Times} times */
+/** Returns the expected wall time of the checks. @param {readonly Check[]} checks @param {Times} times */
 export function expectedSeconds(checks, times) {
   /** @param {string} place */
   const secondsOf = (place) =>
@@ -33,5 +38,6 @@ export function expectedSeconds(checks, times) {
       checks.filter(({ group }) => GROUPS[group] === place),
       times,
     );
-  return secondsOf('alone') + Math.max(secondsOf('packaging'), (secondsOf('packaging') + secondsOf('any')) / 2);
+  const shared = (secondsOf('packaging') + secondsOf('any')) / 2 + (THIRD_LANE_COST * secondsOf('waiting')) / 3;
+  return secondsOf('alone') + Math.max(secondsOf('packaging'), shared);
 }

@@ -6,7 +6,7 @@ import { GROUPS } from './full-plan.mjs';
 /** The measured seconds of checks. @typedef {Readonly<Record<string, number>>} Times */
 
 /** The longest part, unless a single check is longer or the group is not divided. */
-export const PART_SECONDS = 600;
+export const PART_SECONDS = 300;
 /** The assumed time of a unit suite or a mutant that has no stored time. */
 const SHORT_SECONDS = 0.6;
 /** The time of a shorter unit suite or mutant is not stored, because there are thousands. */

@@ -9,11 +9,11 @@ const suites = (count: number, group = 'processes') =>
 describe('the parts of the full run', () => {
   it('have about equal times, not equal numbers of suites, and contain each suite once', () => {
     const checks = suites(11);
-    const times = Object.fromEntries(checks.map(({ name }, index) => [name, index === 0 ? 500 : 50]));
+    const times = Object.fromEntries(checks.map(({ name }, index) => [name, index === 0 ? 250 : 25]));
     const parts = partsOf(checks, times);
     expect(parts.map(({ name, checks: own }) => [name, own.length, totalSeconds(own, times)])).toEqual([
-      ['processes-1', 1, 500],
-      ['processes-2', 10, 500],
+      ['processes-1', 1, 250],
+      ['processes-2', 10, 250],
     ]);
     expect(parts.flatMap((part) => part.checks)).toEqual(checks);
   });
@@ -46,7 +46,7 @@ describe('the lanes of the full run', () => {
   const GROUPS = ['gate', 'units', 'mutants', 'processes', 'acceptance', 'packages', 'kubernetes'];
 
   /** Returns the parts that were running at each start of a part. */
-  async function overlaps(isSerial: boolean): Promise<string[]> {
+  async function overlaps(isSerial: boolean, groups = GROUPS): Promise<string[]> {
     const running = new Set<string>();
     const seen: string[] = [];
     const run = async ({ name }: Part) => {
@@ -55,7 +55,7 @@ describe('the lanes of the full run', () => {
       running.delete(name);
     };
     await runInLanes(
-      GROUPS.map((group) => ({ name: group, group, checks: [] })),
+      groups.map((group) => ({ name: group, group, checks: [] })),
       run,
       isSerial,
     );
@@ -69,12 +69,17 @@ describe('the lanes of the full run', () => {
     ]);
   });
 
+  it('run three parts at a time only if all three mostly wait', async () => {
+    const seen = await overlaps(false, ['processes', 'shared-swarm', 'current-nats', 'units', 'acceptance']);
+    expect(seen.filter((names) => names.split('+').length > 2)).toEqual(['current-nats+processes+shared-swarm']);
+  });
+
   it('run one part at a time on request', async () => {
     expect((await overlaps(true)).sort()).toEqual([...GROUPS].sort());
   });
 
   it('are expected to halve the time of the parts that can run together', () => {
-    const checks = [...suites(1, 'kubernetes'), ...suites(4)];
+    const checks = [...suites(1, 'kubernetes'), ...suites(4, 'releases')];
     expect(expectedSeconds(checks, Object.fromEntries(checks.map(({ name }) => [name, 100])))).toBe(300);
   });
 });
