@@ -4,9 +4,6 @@ import { totalSeconds } from './parts.mjs';
 /** @import { Times } from './parts.mjs' */
 /** @import { Check, Part } from './types' */
 
-/** How much longer a part takes among three than among two. */
-const THIRD_LANE_COST = 1.15;
-
 /**
  * Runs the parts that need an idle machine one after another, and then two parts at a time. The parts that mostly wait
  * come last, and three of them run at a time when no other part is left.
@@ -30,7 +27,12 @@ export async function runInLanes(parts, run, isSerial) {
   await Promise.all([...lanes, Promise.all(lanes)].map((before) => before.then(() => drain(waiting))));
 }
 
-/** Returns the expected wall time of the checks. @param {readonly Check[]} checks @param {Times} times */
+/**
+ * Returns the expected wall time of the checks.
+ *
+ * @param {readonly Check[]} checks
+ * @param {Times} times measured in a full run, so they include the load of the other lanes
+ */
 export function expectedSeconds(checks, times) {
   /** @param {string} place */
   const secondsOf = (place) =>
@@ -38,6 +40,6 @@ export function expectedSeconds(checks, times) {
       checks.filter(({ group }) => GROUPS[group] === place),
       times,
     );
-  const shared = (secondsOf('packaging') + secondsOf('any')) / 2 + (THIRD_LANE_COST * secondsOf('waiting')) / 3;
+  const shared = (secondsOf('packaging') + secondsOf('any')) / 2 + secondsOf('waiting') / 3;
   return secondsOf('alone') + Math.max(secondsOf('packaging'), shared);
 }

@@ -78,8 +78,8 @@ describe('the lanes of the full run', () => {
     expect((await overlaps(true)).sort()).toEqual([...GROUPS].sort());
   });
 
-  it('are expected to halve the time of the parts that can run together', () => {
-    const checks = [...suites(1, 'kubernetes'), ...suites(4, 'releases')];
-    expect(expectedSeconds(checks, Object.fromEntries(checks.map(({ name }) => [name, 100])))).toBe(300);
+  it('are expected to divide the time of the parts that can run together by their number', () => {
+    const checks = [...suites(1, 'kubernetes'), ...suites(4, 'releases'), ...suites(6, 'processes')];
+    expect(expectedSeconds(checks, Object.fromEntries(checks.map(({ name }) => [name, 100])))).toBe(100 + 200 + 200);
   });
 });
