@@ -49,8 +49,12 @@ const KUBERNETES_SUITES = [
   'e2e/acceptance/helm-upgrade.spec.ts',
 ];
 
-/** These suites load both cores, and require that no production timeout expires. Other load could make one expire. */
+/**
+ * These suites load both cores. Other load could make one of their production timeouts expire, and their own load could
+ * make the members of another suite miss heartbeats.
+ */
 const OVERLOAD_SUITES = [
+  'e2e/src/actions/scenarios.spec.ts',
   'e2e/src/application-burst.spec.ts',
   'e2e/src/application-overload.spec.ts',
   'e2e/src/applications/determinism.spec.ts',
