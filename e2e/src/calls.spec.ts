@@ -41,6 +41,7 @@ const REFUSED: Readonly<Record<string, string>> = {
   get_ballot_record: 'UNKNOWN_BALLOT',
   get_evidence: 'UNKNOWN_EVIDENCE',
   keep_alive: 'INVALID_FIELD',
+  attest_results: 'BEHIND',
   attest_renewals: 'INVALID_FIELD',
   revoke_lease: 'LEASE_ENDED',
   acquire_lock: 'LEASE_ENDED',

@@ -6,6 +6,12 @@
  * @type {Readonly<Record<string, { file: string, about: string, args?: string, processes?: true, browser?: true }>>}
  */
 export const BENCHMARKS = {
+  agents: {
+    file: 'swarm/agents/main.ts',
+    about: 'the rates of independent agents beside etcd, with the CPU time, signatures and messages of a call (Linux)',
+    args: '[ETCD_BINARY | none] [all | decide,put,get,lock,ticket] [64,1000] [http | nats | both] [pbft | hotstuff | both] [guards]',
+    processes: true,
+  },
   releases: {
     file: 'swarm/releases/main.ts',
     about: 'the latency, throughput and CPU time of this checkout, compared with earlier releases (Linux)',

@@ -137,7 +137,8 @@ export class LoneMember implements MemberPort {
       return submit(...request);
     };
     this.orderBytes = order;
-    const common = { committee: () => this.committee, replica: () => this.replica, ask: withoutPeers };
+    const peers = { ask: withoutPeers, askForGroup: withoutPeers, isBusy: () => false };
+    const common = { committee: () => this.committee, replica: () => this.replica, ...peers };
     this.shared = new JumpingState(clock, {
       ...{ ...common, identity, order, clock: now, monotonicMs: now, timers: clock },
       savedTimes: { restored: [], saveIfDue: ignore, close: () => Promise.resolve() },

@@ -50,6 +50,7 @@ OPERATIONS = {
     "submit_state": Route("POST /api/v1/state/submit", idempotent=True, waits=True),
     "submit_state_reads": Route("POST /api/v1/state/read", idempotent=True, waits=True),
     "attest_state": Route("POST /api/v1/state/attest", idempotent=True),
+    "attest_results": Route("POST /api/v1/state/attest/results", idempotent=True),
     "read_state": Route("POST /api/v1/state/read/{nonce}", idempotent=True),
     "attest_reads": Route("POST /api/v1/state/attest/{epoch}", idempotent=True),
     "keep_alive": Route("POST /api/v1/state/renew/{counter}", idempotent=True),

@@ -53,6 +53,7 @@ ProtocolFeature = Literal[
     "signature_limits",
     "voter_index",
     "withdrawable_invitations",
+    "attestation_groups",
     "delegated_proposals",
 ]
 FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
@@ -102,6 +103,7 @@ FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "signature_limits": 5,
     "voter_index": 5,
     "withdrawable_invitations": 5,
+    "attestation_groups": 6,
     "delegated_proposals": 6,
 }
 # end of features

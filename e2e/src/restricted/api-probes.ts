@@ -52,6 +52,7 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   submit_state: FOREIGN_READ,
   submit_state_reads: FOREIGN_READ,
   attest_state: 'example',
+  attest_results: 'example',
   read_state: revealing((known) =>
     readers(known).map((named) => ({ nonce: ZERO_DIGEST, reads: [{ op: 'list', prefix: '' }], ...named })),
   ),

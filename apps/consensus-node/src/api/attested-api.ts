@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { nativeHash } from '@concordat/crypto';
+import { keepable, nativeHash } from '@concordat/crypto';
 import {
   BROKER_PAYLOAD_BYTES,
   decodeEnvelope,
@@ -10,6 +10,7 @@ import {
   type Envelope,
 } from '@concordat/protocol';
 import {
+  type Attestation,
   isFailure,
   isRead,
   readerField,
@@ -38,6 +39,8 @@ import { behind, checkedRequest, checkProtocol, compactedError, notAttested, not
 const CHANGES_BYTES_MAX = BROKER_PAYLOAD_BYTES - 64 * 1024;
 /** JSON writes a control character as six bytes. */
 const ESCAPED_BYTES_MAX = 6;
+/** One call signs results for this long. Large results or RSA signatures would otherwise hold up the main thread. */
+const SIGNING_MS = 10;
 
 /**
  * Serves shared-state results that f + 1 members sign, for clients that trust no single member (Spec §14.7). All
@@ -69,7 +72,7 @@ export class AttestedApi {
     const onAdmitted = (): void => void (early = shared.attesters.askEarly(question));
     const status =
       shared.resultsOf(envelope.id) === undefined
-        ? (await this.proposals.submit(bytes, true, false, { requests: envelope.requests, onAdmitted })).status
+        ? (await this.proposals.submit(bytes, true, false, { envelope, onAdmitted })).status
         : 'decided';
     const results = shared.resultsOf(envelope.id);
     if (results !== undefined)
@@ -130,7 +133,28 @@ export class AttestedApi {
    * member lags behind the asking member, it first waits briefly to catch up.
    */
   async attest({ question }: InputOf<'attest_state'>): Promise<AnswerOf<'attest_state'>> {
-    const attestation = this.member.shared.attesters.attest(question, await this.answerTo(question));
+    return this.sign(question, await this.answerTo(question));
+  }
+
+  /** Waits for the results of any of the envelopes, and signs those that this member then has. */
+  async attestResults({ envelopes }: InputOf<'attest_results'>): Promise<AnswerOf<'attest_results'>> {
+    const { shared } = this.member;
+    const hasResults = (envelope: string): boolean => shared.resultsOf(envelope) !== undefined;
+    if (!(await this.until(() => envelopes.some(hasResults))))
+      throw behind('this member has no results for any of the envelopes');
+    let endMs: number | undefined;
+    const signatures = envelopes.map((envelope) => {
+      const results = shared.resultsOf(envelope);
+      if (results === undefined) return null;
+      const nowMs = this.member.monotonicMs();
+      endMs ??= nowMs + SIGNING_MS;
+      return nowMs < endMs ? this.sign({ envelope }, results).signature : null;
+    });
+    return { signatures };
+  }
+
+  private sign(question: Question, answer: unknown): Attestation {
+    const attestation = this.member.shared.attesters.attest(question, answer);
     if (attestation === undefined)
       throw new ApiError(503, 'NOT_A_MEMBER', 'this node is not currently a member of the swarm');
     return attestation;
@@ -153,24 +177,28 @@ export class AttestedApi {
     });
   }
 
-  private async answerTo(question: Question): Promise<unknown> {
+  /** Waits briefly for this member to catch up with the member that asks. */
+  private until(condition: () => boolean): Promise<boolean> {
     const { shared, load } = this.member;
-    const until = (condition: () => boolean): Promise<boolean> =>
-      load.after(shared.until(condition, ATTEST_WAIT_MS, isOfMember(load.job)));
+    return load.after(shared.until(condition, ATTEST_WAIT_MS, isOfMember(load.job)));
+  }
+
+  private async answerTo(question: Question): Promise<unknown> {
+    const { shared } = this.member;
     if ('envelope' in question) {
-      await until(() => shared.resultsOf(question.envelope) !== undefined);
+      await this.until(() => shared.resultsOf(question.envelope) !== undefined);
       const results = shared.resultsOf(question.envelope);
       if (results === undefined) throw behind('this member has no results for the envelope');
       return results;
     }
     if ('ticket' in question) {
-      await until(() => shared.view.revision >= question.revision);
+      await this.until(() => shared.view.revision >= question.revision);
       const ticket = shared.view.tickets.registry.get(question.ticket) ?? deletedTicket(shared.view, question);
       if (ticket?.revision === question.revision) return ticket;
       throw behind(`this member does not have the ticket at revision ${question.revision}`);
     }
     checkedRequest({ op: 'list', prefix: question.prefix });
-    if (await until(() => shared.view.revision >= question.through)) return this.scan(question).found;
+    if (await this.until(() => shared.view.revision >= question.through)) return this.scan(question).found;
     throw behind(`this member has not reached revision ${question.through}`);
   }
 
@@ -208,7 +236,7 @@ export class AttestedApi {
     const malformed = (reason: string): ApiError => refusalOf(reject('malformed', reason));
     let envelope: Envelope;
     try {
-      envelope = decodeEnvelope(nativeHash, bytes, this.member.epochs.limits);
+      envelope = decodeEnvelope(nativeHash, keepable(bytes), this.member.epochs.limits);
     } catch (error) {
       throw error instanceof LayoutError ? malformed(error.message) : error;
     }

@@ -1,4 +1,5 @@
 import 'reflect-metadata';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { OUTCOMES, reject } from '@concordat/protocol';
 import {
@@ -47,6 +48,7 @@ describe("a client's signed key-value request", () => {
       const results = answer.body['results'] as object[];
       expect(results.filter(isFailure).map(({ message }) => typeof message)).toEqual(['string']);
       expect(holds(answer, { envelope: id }, results.map(withoutUnsignedMessage))).toBe(true);
+      await nextTurn();
       expect(calls.member.sharing.asked).toEqual(asked);
     },
   );
@@ -198,5 +200,39 @@ describe("a member's signature on the result of a key-value request", () => {
     const { answer } = await calls.waiting('state/attest', { question: { envelope: id } });
     const submitted = await calls.ask('state/submit', body);
     expect(submitted.body['attestations']).toContainEqual((await answer).body);
+  });
+});
+
+describe("a member's signatures on the results of several requests", () => {
+  const UNKNOWN = 'a'.repeat(64);
+  const signatureOf = async (envelope: string) =>
+    (await calls.ask('state/attest', { question: { envelope } })).body['signature'];
+
+  it('are returned once it has executed any of them, and equal its signatures on single results', async () => {
+    const { id, body } = stateEnvelope(calls.member, [PUT]);
+    const { answer } = await calls.waiting('state/attest/results', { envelopes: [UNKNOWN, id] });
+    await calls.ask('state/submit', body);
+    expect((await answer).body).toEqual({ signatures: [null, await signatureOf(id)] });
+  });
+
+  it('are refused with the error BEHIND if it has executed none of them after a short wait', async () => {
+    const { answer } = await calls.waiting('state/attest/results', { envelopes: [UNKNOWN] });
+    calls.pass(ATTEST_WAIT_MS);
+    expect(await answer).toMatchObject(refused(503, 'BEHIND'));
+  });
+
+  it('stop after 10 ms of signing, but include at least one', async () => {
+    const { id, body } = stateEnvelope(calls.member, [PUT]);
+    await calls.ask('state/submit', body);
+    const signature = await signatureOf(id);
+    let nowMs = calls.member.monotonicMs();
+    jest.spyOn(calls.member, 'monotonicMs').mockImplementation(() => (nowMs += 11));
+    const answer = await calls.ask('state/attest/results', { envelopes: [UNKNOWN, id, id] });
+    expect(answer.body).toEqual({ signatures: [null, signature, null] });
+  });
+
+  it.each([0, 65])('are refused for %d envelopes', async (count) => {
+    const envelopes = Array<string>(count).fill(UNKNOWN);
+    expect(await calls.ask('state/attest/results', { envelopes })).toMatchObject(refused(400, 'INVALID_FIELD'));
   });
 });

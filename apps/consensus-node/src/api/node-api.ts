@@ -14,7 +14,7 @@ import {
   utf8Bytes,
   utf8Text,
   type Category,
-  type Request,
+  type Envelope,
 } from '@concordat/protocol';
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/gateway';
 import { envelopeCost } from '../load/costs';
@@ -63,7 +63,7 @@ function refuseBareSystemRequest(value: Uint8Array): void {
 
 /** What a handler passes with an envelope that it has already decoded. */
 interface DecodedEnvelope {
-  readonly requests: readonly Request[];
+  readonly envelope: Envelope;
   /** Called if the envelope is valid and waits in the pool. */
   readonly onAdmitted: () => void;
 }
@@ -189,11 +189,11 @@ export class NodeApi {
     certificate: boolean,
     decoded: DecodedEnvelope | undefined,
   ): Promise<AnswerOf<'submit_envelope'>> {
-    const requests = decoded?.requests ?? requestsIn(this.member, bytes);
+    const requests = decoded?.envelope.requests ?? requestsIn(this.member, bytes);
     const { submission, firstId, lastId } = await submitted(
       this.member,
       { requests, cost: envelopeCost(requests) },
-      () => this.member.gateway.submit(bytes),
+      () => this.member.gateway.submit(bytes, decoded?.envelope),
     );
     if (submission.executed === undefined) decoded?.onAdmitted();
     const executed = wait

@@ -49,6 +49,7 @@ export function stateHandlers(
     submit_state: ({ envelope }, call) => attested.submit(envelope, 'write', readerOf(call)),
     submit_state_reads: ({ envelope }, call) => attested.submit(envelope, 'read', readerOf(call)),
     attest_state: (request) => attested.attest(request),
+    attest_results: (request) => attested.attestResults(request),
     read_state: (request, call) => {
       checkQueryCaller(request, call);
       return reads.read(request, readerOf(call));

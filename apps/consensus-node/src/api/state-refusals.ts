@@ -4,6 +4,7 @@ import {
   type AtRevision,
   type Failure,
   FAILURES,
+  simpleCopy,
   validateRequest,
   failureMessage,
   type StateView,
@@ -38,15 +39,19 @@ function rejectSurrogates(field: string, value: unknown): unknown {
   return value;
 }
 
+function copyAsJson(request: object): object {
+  const text = JSON.stringify(request);
+  // A replacer is slow. JSON.stringify escapes every unpaired surrogate, so most requests need none.
+  if (text.includes('\\ud')) JSON.stringify(request, rejectSurrogates);
+  return JSON.parse(text) as object;
+}
+
 /**
  * Validates a request as the members would, and returns it as plain JSON without undefined fields. Throws an ApiError
  * that names the invalid field.
  */
 export function checkedRequest(request: object): object {
-  const text = JSON.stringify(request);
-  // A replacer is slow. JSON.stringify escapes every unpaired surrogate, so most requests need none.
-  if (text.includes('\\ud')) JSON.stringify(request, rejectSurrogates);
-  const json = JSON.parse(text) as object;
+  const json = simpleCopy(request) ?? copyAsJson(request);
   const failure = validateRequest(json);
   if (failure === undefined) return json;
   const field = String(failure.params?.['field']);

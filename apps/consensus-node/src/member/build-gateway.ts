@@ -46,7 +46,7 @@ export function buildGateway(options: GatewayParts): Gateway {
       if (self !== OBSERVER) messageVerifier.trustOwn(envelope);
       return envelope;
     },
-    openEnvelope: (bytes) => host().runtime.messageVerifier.verifyEnvelopeBytes(bytes),
+    openEnvelope: (bytes, decoded) => host().runtime.messageVerifier.verifyEnvelopeBytes(bytes, decoded),
     isJson,
     submit: (envelope, answer) => host().submit(envelope, answer),
     executionOf: (envelope) => lookup.executionOf(envelope),

@@ -7,22 +7,26 @@ const QUESTION = { envelope: 'a'.repeat(64) };
 const ANSWER = [{ revision: 1 }];
 
 /** Returns the attesters of n1. Its peers sign with their current keys, unless they are silent. */
-function createSwarm(silent: readonly string[] = []) {
+function createSwarm(silent: readonly string[] = [], isBusy = false) {
   const member = new FakeMember();
   let { committee } = member;
   const keys: KeyPair[] = [...MEMBER_KEYS];
   const asked: string[] = [];
+  const respond = (peer: string, response: unknown) => {
+    asked.push(peer);
+    return new Promise((resolve) => silent.includes(peer) || resolve(response));
+  };
   const attestersOf = (node: NodeId): Attesters => {
     const key = keys[committee.indexOf(node) ?? -1];
     return new Attesters({
       identity: { nodeId: node, swarmId: member.swarmId, keys: { in: () => key && { scheme: 'ed25519', ...key } } },
       committee: () => committee,
-      ask: (peer, question) => {
-        asked.push(peer);
-        return new Promise((resolve) => {
-          if (!silent.includes(peer)) resolve(attestersOf(peer).attest(question, ANSWER));
-        });
-      },
+      isBusy: () => isBusy,
+      ask: (peer, question) => respond(peer, attestersOf(peer).attest(question, ANSWER)),
+      askForGroup: (peer, envelopes) =>
+        respond(peer, {
+          signatures: envelopes.map((envelope) => attestersOf(peer).attest({ envelope }, ANSWER)?.signature),
+        }),
     });
   };
   /** Gives the place of n2 to a member with a new key. */
@@ -38,6 +42,10 @@ function createSwarm(silent: readonly string[] = []) {
     attesters: attestersOf(member.nodeId),
     asked,
     replaceN2,
+    useProtocol: (protocol: number) => {
+      const members = committee.table.members.map((each) => ({ ...each, protocol }));
+      committee = new Committee({ ...committee.table, members }, nativeHash);
+    },
     signatureOf: (name: string) => attestersOf(nodeId(name)).attest(QUESTION, ANSWER),
   };
 }
@@ -46,14 +54,17 @@ beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
 describe('a member that asks peers in advance to sign the result of a still undecided request', () => {
-  it('starts the timeout for their signatures only when the request is decided', async () => {
-    const { attesters, asked } = createSwarm(['n2']);
+  it.each([
+    ['idle', 50],
+    ['busy', 250],
+  ])('if it is %s, asks all members %d ms after the request is decided', async (load, waitMs) => {
+    const { attesters, asked } = createSwarm(['n2'], load === 'busy');
     const early = attesters.askEarly(QUESTION);
     await jest.advanceTimersByTimeAsync(1000);
     const gathering = attesters.gather(QUESTION, ANSWER, early);
-    await jest.advanceTimersByTimeAsync(49);
+    await jest.advanceTimersByTimeAsync(waitMs - 1);
     expect(asked).toEqual(['n2']);
-    await jest.advanceTimersByTimeAsync(1);
+    await jest.advanceTimersByTimeAsync(2);
     expect((await gathering)?.attestations).toMatchObject([{ node_id: 'n1' }, { node_id: 'n3' }]);
   });
 
@@ -63,18 +74,32 @@ describe('a member that asks peers in advance to sign the result of a still unde
       const { attesters, replaceN2, signatureOf } = createSwarm(['n0', 'n3']);
       const early = attesters.askEarly(QUESTION);
       replaceN2(name);
-      const attested = await attesters.gather(QUESTION, ANSWER, early);
-      expect(attested?.attestations).toEqual([signatureOf('n1'), signatureOf(name)]);
+      const gathering = attesters.gather(QUESTION, ANSWER, early);
+      await jest.advanceTimersByTimeAsync(100);
+      expect((await gathering)?.attestations).toEqual([signatureOf('n1'), signatureOf(name)]);
     },
   );
 
   it('postpones asking until after execution if too many advance requests are already pending', async () => {
-    const { attesters, asked } = createSwarm();
+    const { attesters } = createSwarm();
     const within = Array.from({ length: EARLY_REQUESTS_MAX }, () => attesters.askEarly(QUESTION));
     const beyond = attesters.askEarly(QUESTION);
-    expect(asked).toHaveLength(EARLY_REQUESTS_MAX);
-    expect((await attesters.gather(QUESTION, ANSWER, beyond))?.attestations).toHaveLength(2);
+    expect([within.at(-1)?.size, beyond.size]).toEqual([1, 0]);
+    const gathering = attesters.gather(QUESTION, ANSWER, beyond);
+    await jest.advanceTimersByTimeAsync(1);
+    expect((await gathering)?.attestations).toHaveLength(2);
     await Promise.all(within.flatMap((early) => [...early.values()]));
     expect(attesters.askEarly(QUESTION).size).toBe(1);
+  });
+
+  it.each([
+    [5, 10],
+    [6, 2],
+  ])('in protocol %d, sends %d messages for ten envelopes', async (protocol, messages) => {
+    const { attesters, asked, useProtocol, signatureOf } = createSwarm();
+    useProtocol(protocol);
+    const early = Array.from({ length: 10 }, () => [...attesters.askEarly(QUESTION).values()]);
+    expect(await Promise.all(early.flat())).toEqual(Array(10).fill(signatureOf('n2')));
+    expect(asked).toHaveLength(messages);
   });
 });

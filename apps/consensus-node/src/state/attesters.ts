@@ -1,8 +1,10 @@
+import { askMembers } from '@concordat/client';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { type Bus } from '@concordat/nats';
-import { type Committee, type MemberIndex, type NodeId, subjectsOf, toBase64Url } from '@concordat/protocol';
+import { type Committee, type MemberIndex, type NodeId, supports, toBase64Url } from '@concordat/protocol';
 import { type Attestation, attestedBytes, attesterOf, type Question } from '@concordat/shared-state';
 import { type SwarmIdentity } from '../identity/read-swarm';
+import { type AskForGroup, AttestationGroups } from './attestation-groups';
 
 /** Requests a member's attestation. Rejects if the member returns none. The response is verified later. */
 export type AskAttester = (node: NodeId, question: Question) => Promise<unknown>;
@@ -24,6 +26,8 @@ export interface AttesterPorts {
   readonly identity: Pick<SwarmIdentity, 'nodeId' | 'swarmId'> & { readonly keys: Pick<SwarmIdentity['keys'], 'in'> };
   readonly committee: () => Committee;
   readonly ask: AskAttester;
+  readonly askForGroup: AskForGroup;
+  readonly isBusy: () => boolean;
 }
 
 /** How long a member waits to catch up with the member that requests its attestation. */
@@ -31,27 +35,24 @@ export const ATTEST_WAIT_MS = 1_500;
 /**
  * A member first asks only f other members for their signatures. If they have not all signed within this time, it asks
  * the remaining members too. The time counts from the member's own result, so it does not include the decision.
+ * A busy member waits longer, because its peers are probably busy too, and further requests would add to their load.
  */
-const ASK_ALL_AFTER_MS = 50;
+const ASK_ALL_AFTER_MS = { idle: 50, busy: 250 };
 /**
  * The limit on unanswered early requests to one member. That member checks each of them after every batch, and they
  * count against its limit on waiting callers.
  */
 export const EARLY_REQUESTS_MAX = 128;
 
-const [utf8, text] = [new TextEncoder(), new TextDecoder()];
-
-/** Returns a function that requests attestations over the bus. */
-export const askAttester =
-  (bus: Pick<Bus, 'request'>, swarm: string): AskAttester =>
-  async (node, question) => {
-    const payload = utf8.encode(JSON.stringify({ question }));
-    const reply = await bus.request(subjectsOf(swarm).api('state.attest', node), payload, {
-      timeoutMs: ATTEST_WAIT_MS + 500,
-    });
-    if (reply.error !== undefined) throw new Error(reply.error.message);
-    return JSON.parse(text.decode(reply.bytes)) as unknown;
+/** Returns the functions that request attestations over the bus. */
+export function askAttesters(bus: Pick<Bus, 'request'>, swarm: string): Pick<AttesterPorts, 'ask' | 'askForGroup'> {
+  const ask = askMembers(bus, swarm);
+  const timeoutMs = ATTEST_WAIT_MS + 500;
+  return {
+    ask: (node, question) => ask('state.attest', { question }, { node, timeoutMs }),
+    askForGroup: (node, envelopes) => ask('state.attest', { envelopes }, { node, timeoutMs }),
   };
+}
 
 /**
  * Signs results, and collects the signatures of f + 1 members for a client. The client then needs to contact only one
@@ -64,8 +65,13 @@ export class Attesters {
   private readonly unanswered = new Map<NodeId, number>();
   private signer:
     { readonly committee: Committee; readonly sign: ((bytes: Uint8Array) => Uint8Array) | undefined } | undefined;
+  private readonly groups: AttestationGroups;
+  /** Caches `othersInOrder`, which every request needs. */
+  private order: { readonly committee: Committee; readonly others: readonly NodeId[] } | undefined;
 
-  constructor(private readonly ports: AttesterPorts) {}
+  constructor(private readonly ports: AttesterPorts) {
+    this.groups = new AttestationGroups(ports.askForGroup);
+  }
 
   /** Returns this member's attestation of a result, or undefined if this node is not currently a member. */
   attest(question: Question, answer: unknown): Attestation | undefined {
@@ -86,7 +92,7 @@ export class Attesters {
       this.countUnanswered(node, 1);
       responses.set(
         node,
-        this.responseOf(node, question).finally(() => this.countUnanswered(node, -1)),
+        this.responseOf(node, question, true).finally(() => this.countUnanswered(node, -1)),
       );
     }
     return responses;
@@ -108,7 +114,7 @@ export class Attesters {
       const askSome = (count: number): void => {
         for (const node of unasked.splice(0, count)) {
           open++;
-          void this.responseOf(node, question).then((response) => take(node, response));
+          void this.responseOf(node, question, false).then((response) => take(node, response));
         }
         const isEnough = committee.hasHonest(signed.keys());
         if (!isEnough && open > 0) return;
@@ -121,28 +127,35 @@ export class Attesters {
         if (isOver) return;
         const member = attesterOf(basis, bytes, response);
         const isValid = member !== undefined && member === committee.indexOf(node);
-        this.prompt.delete(node);
-        if (isValid) {
-          this.prompt.add(node);
-          signed.set(member, { node_id: node, signature: (response as Attestation).signature });
-        }
+        this.rank(node, isValid);
+        if (isValid) signed.set(member, { node_id: node, signature: (response as Attestation).signature });
         // An honest member fails an early request if the decision takes longer than ATTEST_WAIT_MS, or signs it with
         // the key of an epoch that has ended since. The member is therefore asked once more.
         if (!isValid && isEarly) unasked.push(node);
         askSome(isValid ? 0 : Infinity);
       };
-      const timer = setTimeout(() => askSome(Infinity), ASK_ALL_AFTER_MS);
+      const timer = setTimeout(() => askSome(Infinity), ASK_ALL_AFTER_MS[this.ports.isBusy() ? 'busy' : 'idle']);
       for (const [node, responding] of early ?? []) {
         if (!others.includes(node)) continue;
         open++;
+        if ('envelope' in question) this.groups.onExecuted(node, question.envelope);
         void responding.then((response) => take(node, response, true));
       }
       askSome(Math.max(0, committee.f + 1 - signed.size - open));
     });
   }
 
-  private responseOf(node: NodeId, question: Question): Promise<unknown> {
+  private responseOf(node: NodeId, question: Question, isEarly: boolean): Promise<unknown> {
+    if ('envelope' in question && supports(this.ports.committee().table, 'attestationGroups'))
+      return this.groups.request(node, question.envelope, isEarly);
     return this.ports.ask(node, question).catch(() => undefined);
+  }
+
+  private rank(node: NodeId, isPrompt: boolean): void {
+    if (isPrompt && this.prompt.has(node) && this.order?.others[0] === node) return;
+    this.order = undefined;
+    this.prompt.delete(node);
+    if (isPrompt) this.prompt.add(node);
   }
 
   private countUnanswered(node: NodeId, more: number): void {
@@ -156,12 +169,15 @@ export class Attesters {
    * first. The rest follow in member table order, starting after this member, so that different members ask different
    * peers.
    */
-  private othersInOrder(committee: Committee): NodeId[] {
+  private othersInOrder(committee: Committee): readonly NodeId[] {
+    if (this.order?.committee === committee) return this.order.others;
     const { nodeId } = this.ports.identity;
     const voters = committee.voters.flatMap((index) => committee.member(index)?.nodeId ?? []);
     const behind = voters.indexOf(nodeId) + 1;
     const prompt = [...this.prompt].reverse().filter((node) => voters.includes(node));
-    return [...new Set([...prompt, ...voters.slice(behind), ...voters])].filter((node) => node !== nodeId);
+    const others = [...new Set([...prompt, ...voters.slice(behind), ...voters])].filter((node) => node !== nodeId);
+    this.order = { committee, others };
+    return others;
   }
 
   /** Signs with this member's key of the current epoch. Returns undefined if it has no such key. */

@@ -3,6 +3,7 @@ import { nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { sharedStateModule } from '@concordat/modules';
 import { type Digest, type Envelope, isAboutState, type NodeId } from '@concordat/protocol';
 import {
+  type Attestation,
   confirmationBytes,
   readStateRequest,
   SharedState,
@@ -110,7 +111,16 @@ export class FakeSharing {
     const { swarmId, committee } = this.owner;
     const key = this.keys[committee.indexOf(nodeId) ?? -1];
     const identity = { nodeId, swarmId, keys: { in: () => key && ({ scheme: 'ed25519', ...key } as const) } };
-    return { identity, committee: () => committee, ask: (node, question) => this.answer(node, question) };
+    return {
+      identity,
+      committee: () => committee,
+      ask: (node, question) => this.answer(node, question),
+      askForGroup: async (node, [envelope = '']) => {
+        const attestation = await this.answer(node, { envelope });
+        return { signatures: [attestation?.signature] };
+      },
+      isBusy: () => false,
+    };
   }
 
   private truthOf(question: Question): unknown {
@@ -118,7 +128,7 @@ export class FakeSharing {
     return 'ticket' in question ? this.state.tickets.registry.get(question.ticket) : this.state.changes(question);
   }
 
-  private async answer(node: NodeId, question: Question): Promise<unknown> {
+  private async answer(node: NodeId, question: Question): Promise<Attestation | undefined> {
     this.asked.push(node);
     const fault = this.faults[node];
     if (fault === 'silent') return new Promise(() => undefined);

@@ -2,7 +2,7 @@ import { encodeStateRequest } from '@concordat/shared-state';
 import { Inject, Injectable } from '@nestjs/common';
 import { systemClock } from '../clocks/system-clock';
 import { MEMBER_OPTIONS, type MemberOptions } from '../member/member-options';
-import { askAttester } from '../state/attesters';
+import { askAttesters } from '../state/attesters';
 import { askToAcknowledge, KeepAlives } from '../state/keep-alives';
 import { MemberState } from '../state/member-state';
 import { askReader, UnorderedReads } from '../state/unordered-reads';
@@ -32,7 +32,8 @@ export class StatePart {
       savedTimes,
       committee: () => back.committee,
       replica: () => back.replica,
-      ask: askAttester(peerBus, swarm),
+      ...askAttesters(peerBus, swarm),
+      isBusy: () => load.utilization.isBusy,
       clock: () => systemClock.now(),
       monotonicMs: () => systemClock.monotonicMs(),
       runObserver: {

@@ -13,6 +13,9 @@ const codesFor = (count: number): Uint8Array => (count <= sharedCodes.length ? s
 /** The codes of one digest. `String.fromCharCode` converts so few codes faster than the UTF-8 decoder. */
 const digestCodes = Array.from({ length: 64 }, () => 0);
 
+/** The same for one digest in base64url, such as a client id. */
+const idCodes = Array.from({ length: 44 }, () => 0);
+
 /** Encodes bytes as lower-case hexadecimal text. */
 export function toHex(bytes: Uint8Array): string {
   const codes = bytes.length * 2 === digestCodes.length ? digestCodes : codesFor(bytes.length * 2);
@@ -93,7 +96,8 @@ export function asciiText(bytes: Uint8Array): string {
 
 /** Encodes bytes as base64url without padding (RFC 4648 §5). */
 export function toBase64Url(bytes: Uint8Array): string {
-  const codes = codesFor(Math.ceil(bytes.length / 3) * 4);
+  const count = Math.ceil(bytes.length / 3) * 4;
+  const codes = count === idCodes.length ? idCodes : codesFor(count);
   for (let i = 0, at = 0; i < bytes.length; i += 3, at += 4) {
     const word = ((bytes[i] ?? 0) << 16) | (byteOrZero(bytes, i + 1) << 8) | byteOrZero(bytes, i + 2);
     codes[at] = BASE64URL_CODES[word >> 18] ?? 0;
@@ -102,7 +106,8 @@ export function toBase64Url(bytes: Uint8Array): string {
     codes[at + 3] = BASE64URL_CODES[word & 63] ?? 0;
   }
   // Drop one character for each byte that is missing from the last group of three.
-  return utf8Text(codes.subarray(0, Math.ceil((bytes.length * 4) / 3)));
+  const length = Math.ceil((bytes.length * 4) / 3);
+  return Array.isArray(codes) ? String.fromCharCode(...codes).slice(0, length) : utf8Text(codes.subarray(0, length));
 }
 
 /** V8 compiles slower code for a loop that has once read beyond the end of an array. */

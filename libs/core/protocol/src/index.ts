@@ -8,6 +8,7 @@ export {
 } from './transport/access-proof';
 export { bareToken, bearerProtocol, tokenOfProtocol } from './transport/bearer-protocol';
 export { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
+export { pooledBytes } from './pooled-bytes';
 export { temporaryUtf8, utf8Bytes, utf8Length, utf8Text } from './utf8';
 export {
   blockDigest,
@@ -152,6 +153,7 @@ export {
   isAboutState,
   type Envelope,
   type EnvelopeBody,
+  type EnvelopeLimits,
   type KnownEnvelopes,
   type ProposalKey,
   type Signer,

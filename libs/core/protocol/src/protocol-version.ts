@@ -108,6 +108,8 @@ export const FIRST_PROTOCOL = {
   /** The state records the invitations of a person, so that a party can withdraw them (Spec §18.1). */
   withdrawableInvitations: 5,
 
+  /** Every member signs the results of several envelopes in one call (Spec §14.7). */
+  attestationGroups: 6,
   /** A session key can sign proposals on behalf of a client (Spec §9.14). */
   delegatedProposals: 6,
 } as const;

@@ -3,6 +3,7 @@ import {
   LayoutError,
   NULL_DIGEST,
   OUTCOMES,
+  pooledBytes,
   Reader,
   readCommitCertificate,
   requestCount,
@@ -90,7 +91,7 @@ export function encodeDecision(
   const wrong = contradiction(record);
   if (wrong !== undefined) throw new RangeError(`decision ${String(record.sequence)}: ${wrong}`);
   const { batch, outcomes, durationsMs } = record;
-  const head = new Writer(512)
+  const head = new Writer(pooledBytes(512))
     .u8(record.certificate.chain === undefined ? PLAIN : CHAINED)
     .u64(record.sequence)
     .u64(record.view)

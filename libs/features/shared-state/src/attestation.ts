@@ -1,10 +1,10 @@
 import {
   asciiBytes,
   canonicalJson,
-  concatBytes,
-  digestBytes,
+  pooledBytes,
   purposeHash,
-  utf8Bytes,
+  temporaryUtf8,
+  Writer,
   type Digest,
   type Hash,
   type MemberIndex,
@@ -38,11 +38,11 @@ const DOMAIN = asciiBytes('concordat/1 state answer\n');
  * RangeError if a value cannot be encoded as JSON.
  */
 export const attestedBytes = (hash: Hash, swarmId: Digest, question: Question, answer: unknown): Uint8Array =>
-  concatBytes(
-    DOMAIN,
-    digestBytes(swarmId),
-    purposeHash(hash, 'state-answer', utf8Bytes(canonicalJson({ answer, question }))),
-  );
+  new Writer(pooledBytes(DOMAIN.length + 64))
+    .raw(DOMAIN)
+    .digest(swarmId)
+    .raw(purposeHash(hash, 'state-answer', temporaryUtf8(canonicalJson({ answer, question }))))
+    .bytes();
 
 /**
  * Returns the index of the member that signed `bytes`, or undefined if the attestation is not a valid signature of any

@@ -229,3 +229,4 @@ export {
   type RollbackApp,
   type SandboxVersion,
 } from './applications/types';
+export { simpleCopy } from './simple-copy';

@@ -6,6 +6,7 @@ import type { PasskeyVote } from './passkeys/types';
 import type { Renewal } from './expiry';
 import type { Limits } from './limits';
 import type { TicketOperation } from './tickets/requests';
+import { simpleCopy } from './simple-copy';
 
 // The requests of the shared state, exactly as they are encoded in JSON (Spec §14.3).
 
@@ -164,4 +165,4 @@ export type StateRequest = StateOperation & { readonly as?: Delegation };
  * unpaired surrogate.
  */
 export const encodeStateRequest = (request: StateRequest): Uint8Array =>
-  utf8Bytes(canonicalJson(JSON.parse(JSON.stringify(request))));
+  utf8Bytes(canonicalJson(simpleCopy(request) ?? JSON.parse(JSON.stringify(request))));

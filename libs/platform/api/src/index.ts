@@ -13,6 +13,7 @@ export {
   SERVICES,
 } from './operation';
 export { observer } from './operations/members';
+export { ATTESTED_ENVELOPES_MAX } from './operations/state';
 export { docsPage } from './reference/docs-page';
 export { type OpenApiDocument, openApiDocument } from './reference/openapi';
 export { bytes, fields, integer, jsonObject } from './request-fields';

@@ -86,6 +86,8 @@ export interface Operation {
   readonly priority?: CallPriority;
   /** Marks an operation for members. Any reader may call it, but only an authenticated member gets its priority. */
   readonly internal?: true;
+  /** The field that selects this operation on a shared NATS endpoint. Default: any of its path parameters. */
+  readonly selectedBy?: string;
 
   /** The schema that validates a request before the handler runs. Without a schema, the operation accepts no fields. */
   readonly request?: z.ZodType;

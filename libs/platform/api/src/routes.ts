@@ -52,11 +52,15 @@ export function pathFields({ http }: Pick<Operation, 'http'>): readonly string[]
  * Selects among operations that share a NATS endpoint: the single-item operation if the request names an item,
  * otherwise the list operation.
  */
-export const selectOperation = <T extends Pick<Operation, 'http'>>(
+export const selectOperation = <T extends Pick<Operation, 'http' | 'selectedBy'>>(
   sharing: readonly T[],
   request: unknown,
-): T | undefined =>
-  sharing.find((each) => pathFields(each).some((field) => fieldOf(request, field) !== undefined)) ?? sharing[0];
+): T | undefined => {
+  const has = (field: string): boolean => fieldOf(request, field) !== undefined;
+  const isSelected = (each: T): boolean =>
+    each.selectedBy === undefined ? pathFields(each).some(has) : has(each.selectedBy);
+  return sharing.find(isSelected) ?? sharing[0];
+};
 
 /** Returns the route of an operation, given its name or its NATS endpoint. Throws a TypeError if neither matches. */
 export function routeOf(name: string, request: object = {}): Route {
@@ -82,6 +86,11 @@ export interface HttpCall {
   readonly body?: Readonly<Record<string, unknown>>;
 }
 
+const withoutUndefined = (request: object): Readonly<Record<string, unknown>> =>
+  Object.values(request).includes(undefined)
+    ? Object.fromEntries(Object.entries(request).filter(([, value]) => value !== undefined))
+    : (request as Readonly<Record<string, unknown>>);
+
 /**
  * Distributes the fields of a request over the HTTP path, query and body. Throws a TypeError if the operation has no
  * HTTP route. Throws the error that `refusal` creates if a path parameter is missing or invalid.
@@ -92,8 +101,11 @@ export function httpCall(
   refusal = (reason: string): Error => new TypeError(reason),
 ): HttpCall {
   if (http === undefined) throw new TypeError(`${String(verb)} is available only over NATS`);
+  // The most frequent calls have all their fields in the body.
+  if (http.startsWith('POST ') && query.length === 0 && pathFields({ http }).length === 0)
+    return { path: http.slice('POST '.length), body: withoutUndefined(request) };
   const [method, template = ''] = http.split(' ');
-  const left = new Map<string, unknown>(Object.entries(request).filter(([, value]) => value !== undefined));
+  const left = new Map(Object.entries(withoutUndefined(request)));
   const take = (field: string): string => {
     const value = left.get(field);
     if (!left.delete(field)) throw refusal(`${field} is required`);

@@ -57,7 +57,7 @@ describe('the table of API operations', () => {
     );
   });
 
-  it('assigns each NATS endpoint to one service, and to operations that their path parameters distinguish', () => {
+  it('assigns each NATS endpoint to one service, and to operations that a field of the request distinguishes', () => {
     const verbs = SERVICES.flatMap(endpointsOf);
     expect(twice(verbs)).toEqual([]);
     // No endpoint name may start with another endpoint's name and a dot. Its subject could be confused with
@@ -68,8 +68,9 @@ describe('the table of API operations', () => {
     expect(ALL_OPERATIONS.filter(({ name, verb }) => verbs.includes(name) && verb !== name)).toEqual([]);
     for (const shared of twice(ALL_OPERATIONS.flatMap(({ verb }) => verb ?? []))) {
       const sharing = ALL_OPERATIONS.filter(({ verb }) => verb === shared);
-      const plain = sharing.filter((each) => pathFields(each).length === 0);
-      expect([shared, plain, twice(sharing.flatMap(pathFields))]).toEqual([shared, [sharing[0]], []]);
+      const selectors = sharing.map((each) => (each.selectedBy === undefined ? pathFields(each) : [each.selectedBy]));
+      const plain = selectors.flatMap((fields, index) => (fields.length === 0 ? index : []));
+      expect([shared, plain, twice(selectors.flat())]).toEqual([shared, [0], []]);
     }
   });
 
@@ -88,6 +89,7 @@ describe('the table of API operations', () => {
     expect(posts('reader').filter((name) => !name.includes('validat'))).toEqual([
       'submit_state_reads',
       'attest_state',
+      'attest_results',
       'read_state',
       'attest_reads',
       'attest_renewals',

@@ -31,3 +31,4 @@ export { RecentCache } from './recent-cache';
 export { createInvitation, type Invitation, type InvitationScope, verifyInvitation } from './invitation';
 export { TaggedTokens } from './tagged-token';
 export { type CallSession, ExchangeKey } from './call-session';
+export { keepable } from './bytes';

@@ -1,4 +1,5 @@
 import {
+  Committee,
   createBatch,
   encodeMessage,
   HEADER_BYTES,
@@ -309,6 +310,22 @@ describe('verification of envelopes (signed groups of requests)', () => {
     expect(codeOf(messageVerifier.verifyEnvelopeBytes(bytes))).toBe(code),
   );
 
+  it('verifies the signature of an envelope that its caller has decoded', () =>
+    expect(codeOf(messageVerifier.verifyEnvelopeBytes(inauthentic.bytes, inauthentic))).toBe('inauthentic_request'));
+
+  it("applies this epoch's limits to an envelope that its caller has decoded with higher ones", () => {
+    const { table } = swarm.committee;
+    const members = table.members.map((member) => ({ ...member, protocol: 4 }));
+    const committee = new Committee({ ...table, members, batchBytesMax: 512 * 1024 }, nativeHash);
+    const ofProtocol4 = swarm.messageVerifier({ committee });
+    const { requestsMax, stateBytesMax = 0 } = wireLimits(committee.table);
+    const large = { ...request(''), category: 'state', value: new Uint8Array(stateBytesMax + 1) } as const;
+    for (const requests of [[large], Array.from({ length: requestsMax + 1 }, () => request(''))]) {
+      const envelope = swarm.client.signEnvelope({ firstNonce: 1n, requests });
+      expect(codeOf(ofProtocol4.verifyEnvelopeBytes(envelope.bytes, envelope))).toBe('malformed');
+    }
+  });
+
   it('rejects a PRE-PREPARE or REQUESTS message that contains one forged envelope', () => {
     const mixed = [...envelopes, inauthentic];
     const batch = createBatch(nativeHash, millis(1_700_000_000_000), mixed);
@@ -377,7 +394,7 @@ describe('the message verifier', () => {
   });
 
   it('does not copy a received message if the network buffer contains nothing but that message', () => {
-    const bytes = encodeMessage(messages.prePrepare);
+    const bytes = encodeMessage(messages.prePrepare).slice();
     const opened = messageVerifier.verify(bytes) as typeof messages.prePrepare;
     expect(opened.batch!.envelopes[0]!.bytes.buffer).toBe(bytes.buffer);
   });

@@ -20,6 +20,7 @@ import {
   type Committee,
   type Digest,
   type Envelope,
+  type EnvelopeLimits,
   type EnvelopeVerifier,
   type Epochs,
   type Hash,
@@ -67,8 +68,8 @@ export interface MessageVerifierOptions {
 export interface MessageVerifier {
   /** Decodes and verifies a message from another member. */
   verify(bytes: Uint8Array): Verified | Rejection;
-  /** Decodes and verifies an envelope that a client submitted. */
-  verifyEnvelopeBytes(bytes: Uint8Array): Authentic | Rejection;
+  /** Decodes and verifies an envelope that a client submitted. `decoded` must be the result of decoding these bytes. */
+  verifyEnvelopeBytes(bytes: Uint8Array, decoded?: Envelope): Authentic | Rejection;
   /** Verifies a member's signature on a statement of any known epoch. */
   readonly verifyStatement: StatementVerifier;
   /**
@@ -108,6 +109,10 @@ function signingKeyOf(committee: Committee, { signer }: Envelope): Uint8Array | 
   const index = committee.indexOf(signer.nodeId);
   return index === undefined ? undefined : committee.member(index)?.publicKey;
 }
+
+/** Returns true if the limits with which an envelope was decoded cannot have admitted more than these. */
+const isWithin = ({ bytes, summary }: Envelope, { requestsMax, stateBytesMax = Infinity }: EnvelopeLimits): boolean =>
+  summary.count <= requestsMax && bytes.length <= stateBytesMax;
 
 /**
  * Creates the message verifier for one epoch. Throws an InvariantError if `suite` does not match the committee's
@@ -187,7 +192,7 @@ export function createMessageVerifier(options: MessageVerifierOptions): MessageV
       if (isRejection(message)) return message;
       return checkContent(context, message) ?? (message as Verified);
     },
-    verifyEnvelopeBytes(bytes) {
+    verifyEnvelopeBytes(bytes, decoded) {
       if (bytes.length > limits.envelopeBytesMax) {
         return reject(
           'oversized',
@@ -196,7 +201,8 @@ export function createMessageVerifier(options: MessageVerifierOptions): MessageV
       }
       let envelope: Envelope;
       try {
-        envelope = decodeEnvelope(hash, keepable(bytes), limits);
+        envelope =
+          decoded !== undefined && isWithin(decoded, limits) ? decoded : decodeEnvelope(hash, keepable(bytes), limits);
       } catch (error) {
         if (error instanceof LayoutError) return reject('malformed', error.message);
         throw error;

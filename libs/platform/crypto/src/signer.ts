@@ -85,6 +85,7 @@ export function createClientSigner(options: SigningKey & { readonly swarmId: Dig
   return {
     publicKey,
     sign,
-    signEnvelope: (body) => signBody(sign, hash, swarmId, { ...body, signer: { kind: 'client', publicKey } }),
+    signEnvelope: ({ firstNonce, requests }) =>
+      signBody(sign, hash, swarmId, { firstNonce, requests, signer: { kind: 'client', publicKey } }),
   };
 }

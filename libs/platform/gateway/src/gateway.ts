@@ -60,7 +60,7 @@ export interface GatewayPorts {
   /** Durably allocates `count` consecutive nonces and returns the first. A nonce is never allocated twice. */
   readonly drawNonces: (count: number) => Promise<bigint>;
   readonly sign: (body: EnvelopeBody) => Authentic;
-  readonly openEnvelope: (bytes: Uint8Array) => Authentic | Rejection;
+  readonly openEnvelope: (bytes: Uint8Array, decoded?: Envelope) => Authentic | Rejection;
   /** Returns whether the bytes are JSON that may be ordered. With the shape `object`, the JSON must be an object. */
   readonly isJson: (bytes: Uint8Array, shape: 'value' | 'object') => boolean;
   /**
@@ -160,10 +160,10 @@ export class Gateway {
 
   /**
    * Submits an envelope that a client has signed. Resolves when the envelope is in this member's pool or was already
-   * executed, or with a rejection. Throws if the host has stopped.
+   * executed, or with a rejection. Throws if the host has stopped. A caller that has decoded the bytes passes `decoded`.
    */
-  async submit(bytes: Uint8Array): Promise<AcceptedEnvelope | Rejection> {
-    const envelope = this.ports.openEnvelope(bytes);
+  async submit(bytes: Uint8Array, decoded?: Envelope): Promise<AcceptedEnvelope | Rejection> {
+    const envelope = this.ports.openEnvelope(bytes, decoded);
     if (isRejection(envelope)) return envelope;
     const unfit = this.validateContent(envelope);
     if (unfit !== undefined) return unfit;

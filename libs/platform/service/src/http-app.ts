@@ -97,6 +97,8 @@ export async function createHttpApp(
     // Fastify's default of 10 s would end a start on a slow machine. No plugin waits for anything but CPU time.
     pluginTimeout: 0,
     forceCloseConnections: true,
+    // No service uses Express-style middleware, whose hook would run for every request.
+    skipMiddie: true,
     schemaController: NO_SCHEMAS,
     return503OnClosing: false,
     clientErrorHandler: (error, socket) => answerSocket(error, socket, stateHeaders()),

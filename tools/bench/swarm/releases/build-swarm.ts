@@ -8,7 +8,7 @@ import { readGenesisFile } from '@concordat/tooling';
 import { until } from '@concordat/until';
 import { connect as connectNats, type NatsConnection } from 'nats';
 import { LocalUp } from '../../../../e2e/src/testing/local-up';
-import { cpuMsOf } from '../up-processes';
+import { cpuMsOf, processesOf } from '../up-processes';
 import type { Build } from './builds';
 
 const PROBE_MS = 10_000;
@@ -16,7 +16,19 @@ const PROBE_MS = 10_000;
 interface Member {
   readonly node_id: string;
   readonly pid: number;
+  readonly url: string;
 }
+
+/** How a client reaches the members. */
+export type Transport = 'http' | 'nats';
+
+/** How a swarm differs from the default, which has no guards. */
+interface SwarmVariant {
+  readonly guards?: boolean;
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+const VIEW_TIMEOUTS = /^consensus_views_left_total\{reason="timeout"\} (\d+)$/m;
 
 /** Loads a new copy of a build's client, so that two swarms of one build do not warm up each other's code. */
 function loadClient({ root }: Build): typeof connect {
@@ -32,6 +44,8 @@ function loadClient({ root }: Build): typeof connect {
  */
 export class BuildSwarm {
   readonly genesis: Genesis;
+  /** How often a member has left a view after a timeout, within the `work` of `run`. */
+  viewTimeouts = 0;
   private readonly natsUrl: string;
   private readonly members: readonly Member[];
   private readonly connect: typeof connect;
@@ -42,6 +56,8 @@ export class BuildSwarm {
     readonly build: Build,
     private readonly home: string,
     private readonly up: LocalUp,
+    /** The members and guards. */
+    private readonly pids: readonly number[],
   ) {
     this.genesis = readGenesisFile(join(up.folder, 'genesis.json'));
     this.natsUrl = (this.readJson('addresses.json') as { readonly nats_url: string }).nats_url;
@@ -50,13 +66,26 @@ export class BuildSwarm {
     this.signal('SIGSTOP');
   }
 
-  static async start(build: Build, engine: EngineName): Promise<BuildSwarm> {
+  static async start(
+    build: Build,
+    engine: EngineName,
+    { guards = false, env: more }: SwarmVariant = {},
+  ): Promise<BuildSwarm> {
     const home = mkdtempSync(join(tmpdir(), 'concordat-bench-'));
-    const env = { HOME: home, PATH: process.env['PATH'], LOG_LEVEL: 'warn' };
+    const env = { HOME: home, PATH: process.env['PATH'], LOG_LEVEL: 'warn', ...more };
     const how = { command: process.execPath, args: [join(build.root, 'dist/apps/cli/main.cjs')], cwd: home, env };
     try {
-      const up = await LocalUp.launch(how, join(home, 'swarm'), ['--no-guards', '--no-restart', '--protocol', engine]);
-      return new BuildSwarm(build, home, up);
+      const args = [...(guards ? [] : ['--no-guards']), '--no-restart', '--protocol', engine];
+      const up = await LocalUp.launch(how, join(home, 'swarm'), args);
+      const nodes = guards
+        ? (await processesOf(up)).filter(({ name }) => !/^(cli|nats-server)/.test(name))
+        : (up.ready['nodes'] as readonly Member[]);
+      return new BuildSwarm(
+        build,
+        home,
+        up,
+        nodes.map(({ pid }) => pid),
+      );
     } catch (error) {
       rmSync(home, { recursive: true, force: true });
       throw error;
@@ -68,16 +97,28 @@ export class BuildSwarm {
     this.signal('SIGCONT');
     try {
       await this.untilAllDecide();
-      return await work();
+      const before = await this.countViewTimeouts();
+      const result = await work();
+      this.viewTimeouts += (await this.countViewTimeouts()) - before;
+      return result;
     } finally {
       this.signal('SIGSTOP');
     }
   }
 
-  /** Connects the build's own client over NATS. The client signs its requests, and verifies the responses. */
-  async client(role?: 'operator'): Promise<SwarmClient> {
+  get memberPids(): number[] {
+    return this.members.map(({ pid }) => pid);
+  }
+
+  /** Returns the HTTP address of one member after another. */
+  urlOf(index: number): string {
+    return (this.members[index % this.members.length] as Member).url;
+  }
+
+  /** Connects the build's own client, by default over NATS. It signs its requests, and verifies the responses. */
+  async client(role?: 'operator', servers = this.natsUrl): Promise<SwarmClient> {
     const client = await this.connect({
-      servers: this.natsUrl,
+      servers,
       genesis: this.readJson('genesis.json'),
       ...(role && { keyFile: join(this.up.folder, 'operator.json') }),
     });
@@ -128,7 +169,13 @@ export class BuildSwarm {
   }
 
   private signal(name: 'SIGSTOP' | 'SIGCONT'): void {
-    for (const { pid } of this.members) process.kill(pid, name);
+    for (const pid of this.pids) process.kill(pid, name);
+  }
+
+  private async countViewTimeouts(): Promise<number> {
+    const read = async ({ url }: Member): Promise<number> =>
+      Number(VIEW_TIMEOUTS.exec(await (await fetch(`${url}/metrics`)).text())?.[1]);
+    return sumOf(await Promise.all(this.members.map(read)));
   }
 
   private readJson(name: string): unknown {

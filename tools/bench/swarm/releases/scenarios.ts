@@ -1,5 +1,6 @@
 import type { SwarmClient } from '@concordat/client';
 import { createLoadClients, SCENARIOS as BENCH_SCENARIOS } from '@concordat/lab';
+import { AGENT_CALLS, type AgentCall, connectAgents } from '../agents/agents';
 import { VALUE } from '../measured-swarm';
 import { requestUntilGranted, startApprovers } from '../quick-tickets';
 import type { BuildSwarm } from './build-swarm';
@@ -12,6 +13,7 @@ export type Scenario = (swarm: BuildSwarm) => Promise<Caller[]>;
 
 const KEYS = 1_000;
 const CONCURRENT_CALLERS = 256;
+const AGENTS = 64;
 
 /** `count` is different for each call. */
 type Call = (client: SwarmClient, count: number) => Promise<unknown>;
@@ -29,6 +31,12 @@ const calling =
     let count = 0;
     return Array.from({ length: callers }, () => () => call(client, count++).then(() => 1));
   };
+
+/** Each caller has its own client, over HTTP. */
+const independently =
+  (call: AgentCall): Scenario =>
+  async (swarm) =>
+    (await connectAgents(swarm, AGENTS, 'http')).map((client, index) => () => call(client, index).then(() => 1));
 
 const ticket: Scenario = async (swarm) => {
   swarm.onStop(await startApprovers(await swarm.client('operator'), [await swarm.client(), await swarm.client()]));
@@ -50,5 +58,9 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'many-puts': calling(put, CONCURRENT_CALLERS),
   'many-gets': calling(get, CONCURRENT_CALLERS),
   lock: calling(lock),
+  'agents-put': independently(AGENT_CALLS.put),
+  'agents-get': independently(AGENT_CALLS.get),
+  'agents-lock': independently(AGENT_CALLS.lock),
+  'agents-decide': independently(AGENT_CALLS.decide),
   ticket,
 };

@@ -12,6 +12,9 @@ export interface Turn {
   readonly throughput: number;
   /** The CPU time of the members and the clients per request, in microseconds. */
   readonly cpu: number;
+  /** The two parts of `cpu`. */
+  readonly membersCpu: number;
+  readonly clientsCpu: number;
 }
 
 /** A resumed member first does its overdue periodic work, which is not measured. */
@@ -21,7 +24,7 @@ const LEAD_IN_MS = 150;
  * Runs the callers in a closed loop, and waits for their last calls. Those calls count, because a saturated swarm has
  * a large part of a short turn's requests in flight. Rejects if a call fails.
  */
-async function runCallers(
+export async function runCallers(
   callers: readonly Caller[],
   durationMs: number,
 ): Promise<{ requests: number; times: number[] }> {
@@ -45,8 +48,10 @@ const measure = (swarm: BuildSwarm, callers: readonly Caller[], durationMs: numb
     const { requests, times } = await runCallers(callers, durationMs);
     const elapsedMs = performance.now() - startMs;
     const { user, system } = process.cpuUsage(clientsBefore);
-    const cpuUs = swarm.cpuUs() - membersBeforeUs + user + system;
-    return { latency: quantile(times, 0.5), throughput: (1_000 * requests) / elapsedMs, cpu: cpuUs / requests };
+    const membersCpu = (swarm.cpuUs() - membersBeforeUs) / requests;
+    const clientsCpu = (user + system) / requests;
+    const throughput = (1_000 * requests) / elapsedMs;
+    return { latency: quantile(times, 0.5), throughput, cpu: membersCpu + clientsCpu, membersCpu, clientsCpu };
   });
 
 /**

@@ -44,7 +44,7 @@ const call = (session: ClientHttp2Session, method: string, ...fields: (string | 
   });
 
 /** Starts three etcd servers with default settings. Calls go to each server in turn. */
-export async function startEtcd(binary: string): Promise<Store> {
+export async function startEtcd(binary: string): Promise<Store & { readonly urls: readonly string[] }> {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-bench-'));
   const nodes = [];
   for (const name of ['a', 'b', 'c'])
@@ -77,6 +77,7 @@ export async function startEtcd(binary: string): Promise<Store> {
     await stop();
     throw error;
   }
+  const urls = nodes.map(({ client }) => client);
   let [calls, leases] = [0, 0];
   const ask = (method: string, ...fields: (string | number)[]): Promise<void> =>
     call(sessions[calls++ % sessions.length] as ClientHttp2Session, method, ...fields);
@@ -89,7 +90,8 @@ export async function startEtcd(binary: string): Promise<Store> {
       await ask('v3lockpb.Lock/Lock', name, lease);
       await ask('etcdserverpb.Lease/LeaseRevoke', lease);
     },
-    bulk: etcdGateway(nodes.map(({ client }) => client)),
+    bulk: etcdGateway(urls),
+    urls,
     stop,
   };
 }

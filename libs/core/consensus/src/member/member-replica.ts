@@ -41,6 +41,8 @@ export class MemberReplica implements Replica {
   /** The stable checkpoint at the end of the previous event. */
   private adopted: Sequence;
   private halted = false;
+  /** The result of `state()` until the next step. Every response to a caller needs it. */
+  private report: ReplicaState | undefined;
   /** The `halt` effect of a failed replay, until the first step returns it. */
   private readonly replayHalt: Effect[] = [];
 
@@ -61,6 +63,12 @@ export class MemberReplica implements Replica {
   }
 
   step(event: ReplicaEvent): readonly Effect[] {
+    const effects = this.process(event);
+    this.report = undefined;
+    return effects;
+  }
+
+  private process(event: ReplicaEvent): readonly Effect[] {
     const { context, engine, reconfiguration, catchUp, admission, relay } = this.components;
     if (this.halted) return this.replayHalt.splice(0);
     if (reconfiguration.isOver) return [];
@@ -119,7 +127,7 @@ export class MemberReplica implements Replica {
 
   state(): ReplicaState {
     const { context, engine, snapshotFetch, catchUp } = this.components;
-    return stateOf(context, engine.report(), catchUp.peerStates(), snapshotFetch.progress());
+    return (this.report ??= stateOf(context, engine.report(), catchUp.peerStates(), snapshotFetch.progress()));
   }
 
   executed(): Sequence {

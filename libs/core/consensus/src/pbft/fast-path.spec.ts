@@ -10,8 +10,8 @@ const isolating = ({ table }: Committee, ...isolated: number[]): Committee => {
 };
 
 /** Starts a member (by default member 1) and discards its initial effects. */
-function member({ self = 1, committee = FAST, config = {} } = {}): Driver {
-  const driver = new Driver(self, { committee, config }).start();
+function member({ self = 1, committee = FAST, config = {}, isBusy = false } = {}): Driver {
+  const driver = new Driver(self, { committee, config, isBusy }).start();
   driver.takeEffects();
   return driver;
 }
@@ -131,6 +131,20 @@ describe('the wait for PREPAREs from all members, which lets PBFT skip the COMMI
     ];
     const waits = lasts.map((last, index) => decide(m, index + 1, last as 'comes').length);
     expect(waits).toEqual([...Array<number>(6).fill(1), ...Array<number>(17).fill(0), 1]);
+  });
+
+  it('is twice as long at a busy member, within the same limit', () => {
+    expect(decide(member({ isBusy: true }), 1, 'comes', 40)).toEqual(['start commit 80']);
+    expect(decide(member({ isBusy: true }), 1, 'comes', 100)).toEqual(['start commit 125']);
+  });
+
+  it.each([
+    { isBusy: true, waitedAt: [1, 2, 3, 33, 34, 35] },
+    { isBusy: false, waitedAt: [1, 2, 3] },
+  ])('is tried again after every 32nd sequence only by a busy member (busy: $isBusy)', ({ isBusy, waitedAt }) => {
+    const m = member({ isBusy });
+    const sequences = Array.from({ length: 40 }, (_, index) => index + 1);
+    expect(sequences.filter((sequence) => decide(m, sequence, 'is missing').length > 0)).toEqual(waitedAt);
   });
 
   it('does not take place if a peer has sent no message recently', () => {

@@ -10,10 +10,20 @@ const MISSES_MAX = 3;
  * Without this rule, the member would resume only in the next view, and a view may last for months.
  */
 const HITS_NEEDED = 16;
+/**
+ * Under load, the slow path usually overtakes the last PREPARE, so a member would never see enough timely PREPAREs. Busy
+ * members therefore resume waiting together, at the sequences that are multiples of this number.
+ */
+const RETRY_INTERVAL = 32;
 /** The minimum delay of a COMMIT in milliseconds. A timer of only one millisecond may fire immediately. */
 const HOLD_MIN_MS = 2;
 /** The maximum delay of a COMMIT, as a fraction of the progress timeout. */
 const HOLD_SHARE_MAX = 0.25;
+/**
+ * A busy member waits for this many rounds. Under load, the last PREPARE usually waits for a processor, and the slow
+ * path would add work that delays it further.
+ */
+const ROUNDS_WHILE_BUSY = 2;
 /** The weight of the newest sample in the moving average of the time that a round of votes takes. */
 const SMOOTHING = 1 / 8;
 
@@ -77,7 +87,8 @@ export class FastPath {
     if (quorumAt === undefined) return;
     const isHit = decision?.unanimous === true && this.context.at - quorumAt <= this.holdMs;
     this.streak = isHit === this.waits ? 0 : this.streak + 1;
-    if (this.streak < (this.waits ? MISSES_MAX : HITS_NEEDED)) return;
+    const isRetryDue = !this.waits && sequence % RETRY_INTERVAL === 0 && this.context.timeouts.isBusy();
+    if (!isRetryDue && this.streak < (this.waits ? MISSES_MAX : HITS_NEEDED)) return;
     this.waits = !this.waits;
     this.streak = 0;
   }
@@ -113,7 +124,8 @@ export class FastPath {
   }
 
   private get holdMs(): number {
-    return Math.min(Math.max(HOLD_MIN_MS, Math.ceil(this.roundMs ?? 0)), this.holdMaxMs);
+    const rounds = this.context.timeouts.isBusy() ? ROUNDS_WHILE_BUSY : 1;
+    return Math.min(rounds * Math.max(HOLD_MIN_MS, Math.ceil(this.roundMs ?? 0)), this.holdMaxMs);
   }
 
   private get holdMaxMs(): number {

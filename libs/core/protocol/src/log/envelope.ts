@@ -4,6 +4,7 @@ import { isId, type Digest, type NodeId, type View } from '../ids';
 import { LayoutError, Reader, Writer } from '../wire';
 import { readRequest, REQUEST_BYTES_MIN, skipRequest, writeRequest, type Request } from './request';
 import { RequestSummary } from './request-summary';
+import { pooledBytes } from '../pooled-bytes';
 
 /** The signer of an envelope: a client with its own key, or a member's gateway on behalf of callers without a key. */
 export type Signer =
@@ -79,11 +80,18 @@ export const clientId = (hash: Hash, publicKey: Uint8Array): string =>
 /** The fields of an envelope that its signature covers. */
 export type EnvelopeBody = Pick<Envelope, 'signer' | 'firstNonce' | 'requests'>;
 
+function bodySize({ signer, requests }: EnvelopeBody): number {
+  let size = 12 + (signer.kind === 'client' ? 2 + signer.publicKey.length : 9 + signer.nodeId.length);
+  for (const { proposer, value, metadata } of requests)
+    size += REQUEST_BYTES_MIN + proposer.length + value.length + metadata.length;
+  return size;
+}
+
 /**
  * Returns the canonical encoding of an envelope without its signature. Throws a RangeError if a field is out of range.
  */
 export function encodeEnvelopeBody(body: EnvelopeBody): Uint8Array {
-  const writer = new Writer(512).u8(LAYOUT);
+  const writer = new Writer(pooledBytes(bodySize(body))).u8(LAYOUT);
   if (body.signer.kind === 'client') writer.u8(1).short(body.signer.publicKey);
   else writer.u8(2).text(body.signer.nodeId).u64(body.signer.acceptedView);
   writer.bigU64(body.firstNonce).u16(body.requests.length);

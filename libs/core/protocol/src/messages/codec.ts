@@ -33,6 +33,7 @@ import { reject, type Rejection } from './rejection';
 import { decodeEnvelope, type Envelope, type KnownEnvelopes } from '../log/envelope';
 import { LayoutError, Reader, Writer } from '../wire';
 import { HEADER_BYTES, type WireLimits } from './wire-limits';
+import { pooledBytes } from '../pooled-bytes';
 
 /** The version of the wire format, which is the first byte of every message. */
 export const WIRE_VERSION = 1;
@@ -60,7 +61,7 @@ export function encodePayload(message: Content): Uint8Array {
     case 'batch':
       return encodeBatch(message.batch);
     case 'requests':
-      return writeEnvelopes(new Writer(requestsSize(message.envelopes)), message.envelopes).bytes();
+      return writeEnvelopes(new Writer(pooledBytes(requestsSize(message.envelopes))), message.envelopes).bytes();
     default:
       return encodeComposite(message);
   }
@@ -69,7 +70,7 @@ export function encodePayload(message: Content): Uint8Array {
 function encodeComposite(
   message: Exclude<Content, { kind: 'prepare' | 'commit' | 'vote' | 'prePrepare' | 'batch' | 'requests' }>,
 ): Uint8Array {
-  const writer = new Writer(512);
+  const writer = new Writer(pooledBytes(512));
   switch (message.kind) {
     case 'checkpoint':
       writeContent(writer, message.content);
@@ -126,7 +127,7 @@ export function encodeMessage(message: Signed): Uint8Array {
 
 /** Returns a writer that contains the header and the signature, and has room for the payload. */
 function beginMessage(message: Signed, payloadBytes: number): Writer {
-  return new Writer(HEADER_BYTES + 2 + message.signature.length + payloadBytes)
+  return new Writer(pooledBytes(HEADER_BYTES + 2 + message.signature.length + payloadBytes))
     .u8(WIRE_VERSION)
     .u8(MESSAGE_KINDS[message.kind])
     .u64(message.epoch)

@@ -1,9 +1,9 @@
 import { asciiBytes } from '../bytes';
-import { digestBytes } from '../hash';
 import type { Digest } from '../ids';
 import { MESSAGE_KINDS, type Statement } from './kinds';
 import type { SharedStatement } from '../certificates/quorum-signatures';
 import { Writer } from '../wire';
+import { pooledBytes } from '../pooled-bytes';
 
 const STATEMENT_DOMAIN = asciiBytes('concordat/1 statement\n');
 const SHARED_DOMAIN = asciiBytes('concordat/1 shared statement\n');
@@ -34,7 +34,7 @@ function prefixOf(domain: SigningDomain, purpose = STATEMENT_DOMAIN, known = pre
  * §0.5).
  */
 export function statementBytes(domain: SigningDomain, statement: Statement): Uint8Array {
-  return new Writer(145)
+  return new Writer(pooledBytes(145))
     .raw(prefixOf(domain))
     .u8(MESSAGE_KINDS[statement.kind])
     .u16(statement.sender)
@@ -67,5 +67,9 @@ export function sharedStatementBytes(domain: SigningDomain, statement: SharedSta
  * hash is omitted, so clients need not track epochs.
  */
 export function envelopeSigningBytes(swarmId: Digest, bodyHash: Uint8Array): Uint8Array {
-  return new Writer(ENVELOPE_DOMAIN.length + 64).raw(ENVELOPE_DOMAIN).raw(digestBytes(swarmId)).raw(bodyHash).bytes();
+  return new Writer(pooledBytes(ENVELOPE_DOMAIN.length + 64))
+    .raw(ENVELOPE_DOMAIN)
+    .digest(swarmId)
+    .raw(bodyHash)
+    .bytes();
 }

@@ -1,11 +1,11 @@
 import {
   asciiBytes,
   canonicalJson,
-  concatBytes,
-  digestBytes,
+  pooledBytes,
   purposeDigest,
   purposeHash,
-  utf8Bytes,
+  temporaryUtf8,
+  Writer,
   type Digest,
   type Hash,
   type MemberIndex,
@@ -40,7 +40,7 @@ const DIGEST = /^[0-9a-f]{64}$/;
 
 /** Returns the digest that binds results to a question. Throws a RangeError if JSON cannot represent a value. */
 export const answerDigest = (hash: Hash, { nonce, reads, reader }: ReadQuestion, results: unknown): Digest =>
-  purposeDigest(hash, 'read-answer', utf8Bytes(canonicalJson({ nonce, reads, results, ...readerField(reader) })));
+  purposeDigest(hash, 'read-answer', temporaryUtf8(canonicalJson({ nonce, reads, results, ...readerField(reader) })));
 
 /** Returns the content of a member's statement. `evaluations` has one item for each answered question. */
 export function statementContent(
@@ -61,12 +61,12 @@ export const statementBytes = (
   { hash, swarmId, committee }: Omit<ReadBasis, 'verify'>,
   { revision, answers }: StatementContent,
 ): Uint8Array =>
-  concatBytes(
-    DOMAIN,
-    digestBytes(swarmId),
-    digestBytes(committee.hash),
-    purposeHash(hash, 'read-statement', utf8Bytes(canonicalJson({ answers, revision }))),
-  );
+  new Writer(pooledBytes(DOMAIN.length + 96))
+    .raw(DOMAIN)
+    .digest(swarmId)
+    .digest(committee.hash)
+    .raw(purposeHash(hash, 'read-statement', temporaryUtf8(canonicalJson({ answers, revision }))))
+    .bytes();
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => Object(value) as Record<string, unknown>;

@@ -1,6 +1,6 @@
 import { BOUNDS, type Result, WATCHED } from '@concordat/shared-state';
 import { z } from 'zod';
-import { added, certified, named, specified, text, texts, unchecked, whole, yesNo } from '../answer-fields';
+import { added, base64url, certified, named, specified, text, texts, unchecked, whole, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { anyText, bytes, fields, flag, hexDigest, integer, limit, oneOf, timeout } from '../request-fields';
@@ -30,6 +30,9 @@ import {
   WAITING_MAX,
   waitMs,
 } from './state-fields';
+
+/** The maximum number of envelopes in one call of `attest_results`. */
+export const ATTESTED_ENVELOPES_MAX = 64;
 
 const WRITTEN = ['NOT_PERMITTED', 'LEASE_ENDED', 'STATE_FULL', ...ORDERED] as const;
 
@@ -441,6 +444,26 @@ export const STATE = topic('Shared state', ['member'], {
     example: { question: { of: 'keys', prefix: '', after: 0, through: 0 } },
     answer: attestation,
     errors: ['BEHIND', 'COMPACTED', 'NOT_A_MEMBER', 'POOL_FULL'],
+    idempotent: true,
+  },
+  attest_results: {
+    ...read,
+    summary:
+      "Returns this member's signatures on the results of several envelopes, once it has executed any of them. Members call this on each other.",
+    since: '0.6.0',
+    http: 'POST /api/v1/state/attest/results',
+    verb: 'state.attest',
+    selectedBy: 'envelopes',
+    internal: true,
+    priority: 'peer',
+    request: fields({ envelopes: listOf(hexDigest, ATTESTED_ENVELOPES_MAX).min(1, 'must not be empty') }),
+    example: { envelopes: ['5f'.repeat(32)] },
+    answer: z.object({
+      signatures: z
+        .array(base64url.nullable())
+        .describe('For each envelope, its signature, or null if it has none yet.'),
+    }),
+    errors: ['BEHIND', 'NOT_A_MEMBER', 'POOL_FULL'],
     idempotent: true,
   },
 });

@@ -27,6 +27,7 @@ import { certificateChainOf } from '../connection/broker-certificate';
 import { connectClient } from '../connection/client-connection';
 import { knownServers, onFailedReconnect, reconnectTo } from '../connection/client-internals';
 import { faultOf, statusText } from '../connection/client-status';
+import { leanRequest } from '../connection/lean-request';
 import { ReconnectFailures } from '../connection/reconnect-failures';
 import { settledWithin, withDeadline } from '../deadline';
 import { HandlerRunner } from '../service/handler-runner';
@@ -178,8 +179,8 @@ export class NatsBus implements Bus {
     if (this.state !== 'connected')
       throw new BusRequestError('unavailable', `no connection for a request on ${subject}`);
     try {
-      const options = { timeout: timeoutMs, ...(headers === undefined ? {} : { headers: headersOf(headers) }) };
-      return replyOf(await this.connection.request(subject, bytes, options));
+      const options = { timeoutMs, headers: headers && headersOf(headers) };
+      return replyOf(await leanRequest(this.connection, subject, bytes, options));
     } catch (thrown) {
       throw requestFailure(thrown, subject, timeoutMs);
     }

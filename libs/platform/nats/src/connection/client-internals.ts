@@ -8,7 +8,8 @@ import { LeanTransport } from './lean-transport';
 // Access to nats.js internals that the bus needs. The nats.js version is pinned, and the tests exercise each function
 // against a real server.
 
-const protocolOf = (connection: NatsConnection): ProtocolHandler =>
+/** Returns the NATS client's handler of the wire protocol. */
+export const protocolOf = (connection: NatsConnection): ProtocolHandler =>
   (connection as NatsConnection & { readonly protocol: ProtocolHandler }).protocol;
 
 /**

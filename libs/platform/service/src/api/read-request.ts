@@ -20,6 +20,8 @@ export interface ReadRequest {
 
 const decoder = new TextDecoder();
 
+const isEmpty = (fields: object): boolean => Object.keys(fields).length === 0;
+
 /**
  * Replaces the operation's `verbatim` fields with the exact JSON text that the sender wrote. `written` is the JSON from
  * which the fields were parsed.
@@ -48,14 +50,15 @@ function parsedTexts(schema: z.ZodObject, texts: Readonly<Record<string, unknown
  */
 export function httpReader(operation: Operation): (request: HttpRequest) => ReadRequest {
   const parts = httpParts(operation);
-  return ({ query, params, body, rawBody }) => ({
-    request: {
-      ...parsedTexts(parts.query, query, operation.ignoresQuery),
-      ...parsedTexts(parts.path, params),
-      ...(parts.body && parsed(parts.body, withTexts(operation, body, rawBody))),
-    },
-    document: body,
-  });
+  const hasOnlyBody = isEmpty(parts.query.shape) && isEmpty(parts.path.shape);
+  return ({ query, params, body, rawBody }) => {
+    const inUrl =
+      hasOnlyBody && isEmpty(query)
+        ? undefined
+        : { ...parsedTexts(parts.query, query, operation.ignoresQuery), ...parsedTexts(parts.path, params) };
+    const inBody = parts.body && parsed(parts.body, withTexts(operation, body, rawBody));
+    return { request: inUrl === undefined ? (inBody ?? {}) : { ...inUrl, ...inBody }, document: body };
+  };
 }
 
 function readEnvelope(envelope: Uint8Array, header: Call['header']): ReadRequest {

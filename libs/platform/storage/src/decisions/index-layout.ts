@@ -1,4 +1,13 @@
-import { asciiBytes, noOutcomes, OUTCOME_NAMES, OUTCOMES, Reader, Writer, type Outcome } from '@concordat/protocol';
+import {
+  asciiBytes,
+  noOutcomes,
+  OUTCOME_NAMES,
+  OUTCOMES,
+  pooledBytes,
+  Reader,
+  Writer,
+  type Outcome,
+} from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
 import type { BlockLocation } from './block-location';
 import type { Gap } from './gaps';
@@ -87,7 +96,7 @@ export const viewKey = (view: number): Uint8Array => new Writer(9).u8(SPACE.view
 export const VIEW_KEYS = { gte: Uint8Array.of(SPACE.view), lt: Uint8Array.of(SPACE.view + 1) } as const;
 
 const noncePrefix = (space: number, signerKey: string, nonce: bigint): Writer =>
-  new Writer(signerKey.length + 20).u8(space).raw(asciiBytes(signerKey)).u8(0).bigU64(nonce);
+  new Writer(pooledBytes(signerKey.length + 20)).u8(space).raw(asciiBytes(signerKey)).u8(0).bigU64(nonce);
 
 /** Returns the key of an envelope's entry. */
 export function envelopeKey(envelope: IndexedEnvelope): Uint8Array {

@@ -3,6 +3,7 @@ import {
   eachMember,
   endOfValue,
   isExactJson,
+  isRecord,
   isShallowJson,
   JsonText,
   skipSpace,
@@ -30,6 +31,16 @@ const VALUE_PATHS: ValuePaths = {
   ballots: QUESTION,
 };
 
+/** Returns whether a parsed response contains a proposed value. Most do not, and their text need not be scanned. */
+function hasValues(value: unknown, paths: ValuePaths): boolean {
+  if (Array.isArray(value)) return value.some((item) => hasValues(item, paths));
+  if (!isRecord(value)) return false;
+  return Object.keys(value).some((key) => {
+    const below = Object.hasOwn(paths, key) ? paths[key] : undefined;
+    return below === true || (below !== undefined && hasValues(value[key], below));
+  });
+}
+
 /** Replaces each proposed value with its original text. Returns the offset at which the JSON value at `at` ends. */
 function keepTexts(text: string, at: number, value: unknown, paths: ValuePaths): number {
   // Check the type in the text as well as in the parsed value. If a JSON field appears twice, the parsed value comes
@@ -55,7 +66,7 @@ function keepTexts(text: string, at: number, value: unknown, paths: ValuePaths):
  */
 export function parseResponse(text: string): unknown {
   const value: unknown = JSON.parse(text);
-  keepTexts(text, skipSpace(text, 0), value, VALUE_PATHS);
+  if (hasValues(value, VALUE_PATHS)) keepTexts(text, skipSpace(text, 0), value, VALUE_PATHS);
   return value;
 }
 

@@ -1,4 +1,11 @@
-import { type Failure, validateRequest, COST_RULE, failureMessage, type StateOperation } from '@concordat/shared-state';
+import {
+  type Failure,
+  simpleCopy,
+  validateRequest,
+  COST_RULE,
+  failureMessage,
+  type StateOperation,
+} from '@concordat/shared-state';
 import { UnknownOutcomeError } from '../swarm/errors';
 import { StateError, type StateErrorCode } from './state-error-class';
 
@@ -22,8 +29,7 @@ function rejectFractionalCost(request: Readonly<Record<string, unknown>>): void 
     if (typeof request[field] === 'number' && !Number.isInteger(request[field])) throw invalid(field, COST_RULE);
 }
 
-/** Validates a request and removes its undefined fields. Throws a StateError that names the invalid field. */
-export function checkedRequest(request: object): StateOperation {
+function copyAsJson(request: object): unknown {
   const text = JSON.stringify(request, (field, value: unknown) => {
     if (typeof value === 'string' && /\p{Cs}/u.test(value)) throw invalid(field, 'contains an unpaired surrogate');
     // JSON cannot represent these types, and silently dropping the field could remove a condition from the request.
@@ -31,7 +37,12 @@ export function checkedRequest(request: object): StateOperation {
       throw invalid(field, `must not be a ${typeof value}`);
     return value;
   });
-  const json: unknown = JSON.parse(text);
+  return JSON.parse(text);
+}
+
+/** Validates a request and removes its undefined fields. Throws a StateError that names the invalid field. */
+export function checkedRequest(request: object): StateOperation {
+  const json = simpleCopy(request) ?? copyAsJson(request);
   const error = validateRequest(json);
   if (error === undefined) return json as StateOperation;
   rejectFractionalCost(json as Readonly<Record<string, unknown>>);

@@ -160,16 +160,17 @@ export class Envelopes<Outcome> {
 
   /** Submits the envelope, and aborts the submission once every caller has aborted. */
   private async deliver(envelope: Envelope, terms: SubmitOptions, part: readonly Waiting<Outcome>[]): Promise<void> {
-    const abandoned = new AbortController();
+    // Creating a signal is slow, and most calls have none of their own.
+    const abandoned = part.every(({ terms: { signal } }) => signal !== undefined) ? new AbortController() : undefined;
     let callers = part.length;
     const listeners = part.map(({ terms: { signal }, fail }) =>
       onAbort(signal, () => {
         fail(signal?.reason);
-        if (--callers === 0) abandoned.abort();
+        if (--callers === 0) abandoned?.abort();
       }),
     );
     try {
-      const outcome = await this.submit(envelope, { ...terms, signal: abandoned.signal });
+      const outcome = await this.submit(envelope, { ...terms, signal: abandoned?.signal });
       for (const [index, { settle }] of part.entries()) settle({ outcome, index });
     } catch (thrown) {
       for (const { fail } of part) fail(thrown);

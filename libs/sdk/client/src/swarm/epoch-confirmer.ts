@@ -126,6 +126,7 @@ export class EpochConfirmer {
    * timeout.
    */
   async confirmed(limits: CallLimits, own?: OwnEnvelope): Promise<void> {
+    if (this.parts.proofs.pinError === undefined && this.renew(own)) return;
     await this.pinReached(limits);
     const isConfirmed = await this.until(limits, () => this.renew(own));
     if (isConfirmed) return;

@@ -1,5 +1,5 @@
 import type { HttpCall } from '@concordat/api/routes';
-import { writeJson } from '@concordat/protocol';
+import { merged, writeJson } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
 import { parseAnswer, readBody } from './answer-body';
 import { NotSentError, UnreachableError } from '../errors';
@@ -26,18 +26,17 @@ export async function exchange(
   { call: { path, body }, token, signal, timeoutMs, connectMs, headers: own }: Exchange,
 ): Promise<{ readonly status: number; readonly text: string }> {
   signal?.throwIfAborted();
-  const headers = { ...own, ...(token !== undefined && { authorization: `Bearer ${token}` }) };
-  const posted =
-    body === undefined
-      ? { headers }
-      : { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, body: writeJson(body) };
+  const headers: Record<string, string> = Object.assign({}, own);
+  if (token !== undefined) headers['authorization'] = `Bearer ${token}`;
+  if (body !== undefined) headers['content-type'] = 'application/json';
+  const posted = body === undefined ? { headers } : { method: 'POST', headers, body: writeJson(body) };
   // Avoid `AbortSignal.timeout`: its timer cannot be cancelled, and thousands of calls end every second.
   const ended = new AbortController();
   const timer = setTimeout(() => ended.abort(), timerMs(timeoutMs));
   const forget = onAbort(signal, () => ended.abort());
   let hasResponse = false;
   try {
-    const init = { ...posted, signal: ended.signal, redirect: 'manual', connectMs } as const;
+    const init = merged(posted, { signal: ended.signal, redirect: 'manual', connectMs });
     const response = await fetchText(`${server}${path}`, init);
     hasResponse = true;
     const { status } = response;

@@ -1,5 +1,5 @@
 import { httpCall, routeOf } from '@concordat/api/routes';
-import { bareToken, bearerProtocol, toBase64Url } from '@concordat/protocol';
+import { bareToken, bearerProtocol, merged, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
 import { isOverload } from '../back-off';
 import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError, UntrustedError } from '../errors';
@@ -140,9 +140,11 @@ export class HttpLink implements SwarmLink {
     options.signal?.throwIfAborted();
     const endMs = performance.now() + timerMs(options.timeoutMs);
     const waitMs = Number.isInteger(question['wait_ms']) ? Math.max(0, question['wait_ms'] as number) : 0;
-    const kind = { waitMs, isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
     const refusals = this.proving && new AccessRefusals(this.servers.length, this.tokenServers, this.proving.f);
-    return this.askInTurn({ ...options, ...kind, verb: endpoint, call, endMs, failures: [], refusals });
+    const kind = { waitMs, isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
+    return this.askInTurn(
+      merged(options, merged(kind, { verb: endpoint, call, endMs, failures: [] as unknown[], refusals })),
+    );
   }
 
   race<T>(rule: RaceRule<T>, options: AskingOptions, ask: (options: AskingOptions) => Promise<T>): Promise<T> {
@@ -188,7 +190,7 @@ export class HttpLink implements SwarmLink {
 
   private targetOf(server: string): HttpTarget & Pick<Exchange, 'token'> {
     const target = this.proving?.members.get(server) ?? this.plain;
-    return { ...target, token: this.tokenServers.includes(server) ? this.token : target.proof?.() };
+    return merged(target, { token: this.tokenServers.includes(server) ? this.token : target.proof?.() });
   }
 
   /** Returns whether a failure is a member's response to the request itself, which another member would repeat. */
@@ -311,7 +313,7 @@ export class HttpLink implements SwarmLink {
 
   private exchange(server: string, sent: Exchange): ReturnType<typeof exchange> {
     const { fetch: fetchText, token } = this.targetOf(server);
-    return exchange(fetchText, server, { ...sent, token });
+    return exchange(fetchText, server, merged(sent, { token }));
   }
 
   private async send(server: string, sent: Sent): Promise<unknown> {
