@@ -79,6 +79,7 @@ export class LoneMember implements MemberPort {
   readonly monotonicMs: () => number;
   readonly state = (): ReplicaState => this.replica.state();
   readonly reachesQuorum = () => true;
+  readonly health = (): SwarmView['health'] => this.swarm().health;
   readonly problems = () => [];
   readonly views = () => ({ changes: this.state().view, failedSinceDecision: 0 });
   readonly fastPathShare = ignore;

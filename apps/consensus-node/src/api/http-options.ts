@@ -19,7 +19,7 @@ export const CEREMONY_BYTES_MAX = 32 * 1024;
 
 /** Returns how a member reads HTTP requests and writes responses. */
 export const memberHttpOptions = (member: StatusPort): HttpOptions => ({
-  stateHeaders: () => ({ 'X-Consensus-View': String(member.state().view), 'X-Node-State': member.swarm().health }),
+  stateHeaders: () => ({ 'X-Consensus-View': String(member.state().view), 'X-Node-State': member.health() }),
   // `readJson` checks the nesting depth before parsing. The body may be one level deeper than a proposed value,
   // because the body contains the value.
   readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),

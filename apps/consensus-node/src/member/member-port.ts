@@ -103,6 +103,8 @@ export interface StatusPort extends MembershipPort, TimePort {
   swarm(): SwarmView;
   /** See `SwarmWatch.reachesQuorum`. */
   reachesQuorum(): boolean;
+  /** See `SwarmWatch.health`. */
+  health(): SwarmView['health'];
   /** The state of this member's subscriptions at the broker. */
   readonly subscriptions: SubscriptionState;
   /**

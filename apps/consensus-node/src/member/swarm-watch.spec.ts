@@ -6,7 +6,10 @@ import { type Earlier, SwarmWatch } from './swarm-watch';
 
 const AT = 1_700_000_000_000;
 
-it('assumes a reachable quorum for 200 ms, and notices within 25 ms that a quorum has returned', () => {
+it.each<[string, (watch: SwarmWatch) => boolean]>([
+  ['a reachable quorum', (watch) => watch.reachesQuorum],
+  ['health', (watch) => watch.health === 'healthy'],
+])('assumes %s for 200 ms, and notices within 25 ms that it has returned', (_, holds) => {
   const fake = new FakeMember();
   const reachable = fake.state();
   const startMs = reachable.peers[0]?.receivedAt ?? NaN;
@@ -18,15 +21,15 @@ it('assumes a reachable quorum for 200 ms, and notices within 25 ms that a quoru
     () => millis(startMs + elapsedMs),
     options,
   );
-  const reachesQuorumAt = (ms: number): boolean => {
+  const holdsAt = (ms: number): boolean => {
     elapsedMs = ms;
-    return watch.reachesQuorum;
+    return holds(watch);
   };
-  expect(reachesQuorumAt(0)).toBe(true);
+  expect(holdsAt(0)).toBe(true);
   state = { ...reachable, peers: [] };
-  expect([199, 200].map(reachesQuorumAt)).toEqual([true, false]);
+  expect([199, 200].map(holdsAt)).toEqual([true, false]);
   state = reachable;
-  expect(reachesQuorumAt(225)).toBe(true);
+  expect(holdsAt(225)).toBe(true);
 });
 
 describe('peer health tracking after a membership change renumbers the members', () => {

@@ -46,6 +46,12 @@ export class SwarmWatch {
     return (seen?.view.reachesQuorum === true && this.now() - seen.at < QUORUM_FRESH_MS) || this.view.reachesQuorum;
   }
 
+  /** Like `view.health`, but `healthy` may be up to QUORUM_FRESH_MS old, because every HTTP response reports it. */
+  get health(): SwarmView['health'] {
+    const { seen } = this;
+    return seen?.view.health === 'healthy' && this.now() - seen.at < QUORUM_FRESH_MS ? 'healthy' : this.view.health;
+  }
+
   /** Freezes the status of a member that exchanges no more messages. */
   halt(): void {
     const alone = viewSwarm({ ...this.state(), peers: [] }, this.now(), this.options);

@@ -398,6 +398,10 @@ export class FakeMember implements MemberPort {
     return this.pool.find((envelope) => envelope.id === id);
   }
 
+  health(): SwarmView['health'] {
+    return this.swarm().health;
+  }
+
   reachesQuorum(): boolean {
     return this.swarm().reachesQuorum;
   }

@@ -248,6 +248,10 @@ export class ConsensusMember implements MemberPort {
     return this.replica.watch.reachesQuorum;
   }
 
+  health(): SwarmView['health'] {
+    return this.replica.watch.health;
+  }
+
   fastPathShare(): number | undefined {
     return this.telemetry.fastPath.value;
   }

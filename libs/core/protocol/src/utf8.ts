@@ -1,3 +1,5 @@
+import { pooledBytes } from './pooled-bytes';
+
 // Node.js and browsers have these two classes of the WHATWG Encoding Standard. They are deterministic and do no I/O, but
 // are not part of ECMAScript, so a pure library has no types for them.
 declare const TextEncoder: new () => {
@@ -74,6 +76,15 @@ export function temporaryUtf8(text: string): Uint8Array {
   if (text.length > SCRATCH_UNITS) return utf8Bytes(text);
   checkUnicode(text);
   return scratch.subarray(0, encoder.encodeInto(text, scratch).written);
+}
+
+/** Like `utf8Bytes`, for bytes that are needed briefly. See `pooledBytes`. */
+export function pooledUtf8(text: string): Uint8Array {
+  if (text.length < SHORT_UNITS || text.length > SCRATCH_UNITS) return utf8Bytes(text);
+  const encoded = temporaryUtf8(text);
+  const bytes = pooledBytes(encoded.length);
+  bytes.set(encoded);
+  return bytes;
 }
 
 /** Returns the text of a few bytes, or undefined if one is outside ASCII. */

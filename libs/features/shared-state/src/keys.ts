@@ -1,5 +1,5 @@
 import { compareKey } from '@concordat/page-tree';
-import { utf8Bytes, utf8Text } from '@concordat/protocol';
+import { pooledUtf8, utf8Text } from '@concordat/protocol';
 import { POOL_ACCOUNT, type Account } from './clients/accounts';
 import { accountOf } from './clients/quotas';
 import {
@@ -127,7 +127,7 @@ export class Keys {
       storageKey,
       stored,
       before,
-      value: value === undefined ? undefined : utf8Bytes(value),
+      value: value === undefined ? undefined : pooledUtf8(value),
       lease: lease ?? null,
       account: writer === undefined ? POOL_ACCOUNT : accountOf(writer),
       accountBefore: stored === undefined ? POOL_ACCOUNT : accountOfEntry(stored),
@@ -175,7 +175,7 @@ export class Keys {
     if (value === undefined) {
       this.lastDeletion = store.revision;
       store.remove(storageKey);
-      history.record('delete', storageKey.subarray(1));
+      history.record('delete', storageKey.slice(1));
       return;
     }
     const { revision } = store;
@@ -186,7 +186,8 @@ export class Keys {
       lease,
     });
     store.setParts(storageKey, [head, value, accountSuffix(write.account)], stored);
-    history.record('put', storageKey.subarray(1), head, value);
+    // A view would move a short key out of V8's heap, which costs more than the copy.
+    history.record('put', storageKey.slice(1), head, value);
   }
 
   /** Seeks to each range of the scope, so the work does not depend on the number of hidden keys. */

@@ -62,14 +62,18 @@ export function sharedStatementBytes(domain: SigningDomain, statement: SharedSta
     .bytes();
 }
 
+/** The domain separator and the swarm id of the last envelope. */
+let envelopePrefix: { readonly swarmId?: Digest; readonly bytes: Uint8Array } = { bytes: ENVELOPE_DOMAIN };
+
 /**
  * Returns the bytes that an envelope's signer signs: the domain separator, the swarm id and the body hash. The table
  * hash is omitted, so clients need not track epochs.
  */
 export function envelopeSigningBytes(swarmId: Digest, bodyHash: Uint8Array): Uint8Array {
-  return new Writer(pooledBytes(ENVELOPE_DOMAIN.length + 64))
-    .raw(ENVELOPE_DOMAIN)
-    .digest(swarmId)
-    .raw(bodyHash)
-    .bytes();
+  if (envelopePrefix.swarmId !== swarmId)
+    envelopePrefix = {
+      swarmId,
+      bytes: new Writer(ENVELOPE_DOMAIN.length + 32).raw(ENVELOPE_DOMAIN).digest(swarmId).bytes(),
+    };
+  return new Writer(pooledBytes(ENVELOPE_DOMAIN.length + 64)).raw(envelopePrefix.bytes).raw(bodyHash).bytes();
 }

@@ -89,7 +89,7 @@ export function admitCallers(adapter: FastifyAdapter, accessPolicy: AccessPolicy
     }
     const access = permission?.session === true ? accessPolicy.sessions : accessPolicy.access;
     if (access !== undefined) await identify(access, request, addressOf(request.ip));
-    if (!UNCOUNTED.has(route)) await count?.(request, reply);
+    if (count !== undefined && !UNCOUNTED.has(route)) await count(request, reply);
     checkRole(request, reply, permission);
   });
 }

@@ -1,6 +1,8 @@
-import { Agent as HttpAgent, request as requestHttp } from 'node:http';
+import { Agent as HttpAgent, request as requestHttp, type RequestOptions } from 'node:http';
 import type * as Https from 'node:https';
-import { getOrInsert } from '@concordat/protocol';
+import { urlToHttpOptions } from 'node:url';
+import { RecentCache } from '@concordat/crypto';
+import { getOrInsert, merged } from '@concordat/protocol';
 import { AnswerTooLargeError, ANSWER_BYTES_MAX, type TextResponse } from './answer-body';
 import { NoConnectionError } from './fetch-failure';
 import { onAbort } from '../waiting';
@@ -47,6 +49,18 @@ let keptAlive: HttpAgent | undefined;
 /** Loads `node:https` on first use, because it delays the start of a program that does not need TLS. */
 const https = (): typeof Https => process.getBuiltinModule('node:https');
 
+/** Most requests go to a few URLs, and parsing one is a noticeable part of a request's cost. */
+const targets = new RecentCache<RequestOptions>(64);
+
+function targetOf(url: string): RequestOptions {
+  const known = targets.get(url);
+  if (known !== undefined) return known;
+  const { protocol, hostname, port, path, auth } = urlToHttpOptions(new URL(url));
+  const target = { protocol, hostname, port, path, auth };
+  targets.set(url, target);
+  return target;
+}
+
 /** Sends a request with `node:http` or `node:https` and the given agent, which bypasses any proxy. */
 const askDirectly = (
   agent: HttpAgent,
@@ -55,7 +69,7 @@ const askDirectly = (
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const isTls = url.startsWith('https:');
-    const request = (isTls ? https().request : requestHttp)(url, { method, headers, agent });
+    const request = (isTls ? https().request : requestHttp)(merged(targetOf(url), { method, headers, agent }));
     let isConnected = false;
     let timer: NodeJS.Timeout | undefined;
     const fail = (cause: unknown): void => {
