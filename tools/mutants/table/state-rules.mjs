@@ -316,6 +316,13 @@ export const STATE_RULES = [
     killers: [test('node/api/attested', 'is not executed again when retried after too few members signed the result')],
   },
   {
+    name: 'attestation-group-repeated-forever',
+    section: '14',
+    rule: 'A member repeats a request for attestations only if the response has signed another envelope.',
+    patches: [patch('node/state/attestation-groups', 'unsigned.length < group.length', 'unsigned.length > 0')],
+    killers: [test('node/state/attestation-groups')],
+  },
+  {
     name: 'signatures-requested-for-a-forgery',
     section: '14',
     rule: 'A member requests attestations only for an envelope that it has verified and admitted.',
@@ -323,7 +330,7 @@ export const STATE_RULES = [
       patch(
         'node/api/node-api',
         'this.submittedBytes += bytes.length;',
-        'this.submittedBytes += bytes.length; onAdmitted?.();',
+        'this.submittedBytes += bytes.length; decoded?.onAdmitted();',
       ),
     ],
     killers: [

@@ -32,7 +32,7 @@ export const TICKET_CLIENT = [
     name: 'receipt-of-other-swarm',
     section: '15',
     rule: 'A receipt is valid only in its own swarm.',
-    patches: [patch('shared-state/attestation', 'digestBytes(swarmId),', '')],
+    patches: [patch('shared-state/attestation', '.digest(swarmId)', '')],
     killers: [test('client/tickets/ticket-receipt')],
   },
   {

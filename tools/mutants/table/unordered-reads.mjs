@@ -41,7 +41,7 @@ export const UNORDERED_READS = [
   mutant(
     'read-statement-of-any-epoch',
     'A statement covers the member table.',
-    [STATEMENT, 'digestBytes(committee.hash),', ''],
+    [STATEMENT, '.digest(committee.hash)', ''],
     [ACCEPTANCE],
   ),
   mutant(

@@ -144,6 +144,18 @@ export const VALIDITY = [
     killers: [attack('get no vote if a request has an invalid signature')],
   },
   {
+    name: 'decoded-envelope-beyond-limits',
+    section: '11',
+    rule: 'The limits of the current epoch also apply to an envelope that the gateway has already decoded.',
+    patches: [patch('crypto/message-verifier', ' && isWithin(decoded, limits)', '')],
+    killers: [
+      test(
+        'crypto/message-verifier',
+        "applies this epoch's limits to an envelope that its caller has decoded with higher ones",
+      ),
+    ],
+  },
+  {
     name: 'verified-vote-vouches-for-forged-ones',
     section: '11',
     rule: 'The cache of verified votes includes the signature in its key.',
