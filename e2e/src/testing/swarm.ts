@@ -470,6 +470,7 @@ export class Swarm {
   /** Returns the index of the leader, as reported by member `witness`. */
   async leader(witness = 0): Promise<number> {
     const { body } = await this.member(witness).get('/api/v1/health');
+    if (body['leader_node'] === undefined) throw new Error(`the health names no leader: ${JSON.stringify(body)}`);
     return this.members.findIndex((member) => member.name === body['leader_node']);
   }
 

@@ -16,7 +16,10 @@ export const CALLER_HEADER = 'Concordat-Caller';
 export const EXPIRY_HEADER = 'Concordat-Access-Expires';
 
 /** The routing information of an operation. `by` is the service that serves the operation over NATS. */
-export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempotent' | 'waits' | 'internal'> & {
+export type Route = Pick<
+  Operation,
+  'http' | 'query' | 'verb' | 'raw' | 'idempotent' | 'waits' | 'internal' | 'selectedBy'
+> & {
   readonly by: string;
 };
 

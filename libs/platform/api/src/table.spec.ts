@@ -7,7 +7,7 @@ import { SERVICES } from './operation';
 import { callTables } from './reference/markdown';
 import { openApiDocument } from './reference/openapi';
 import { fields, integer } from './request-fields';
-import { pathFields } from './routes';
+import { pathFields, routeOf } from './routes';
 import { ALL_OPERATIONS, type NamedOperation, OPERATIONS, operationsOf, endpointsOf } from './table';
 
 const twice = (all: readonly unknown[]) => all.filter((one, index) => all.indexOf(one) !== index);
@@ -71,6 +71,9 @@ describe('the table of API operations', () => {
       const selectors = sharing.map((each) => (each.selectedBy === undefined ? pathFields(each) : [each.selectedBy]));
       const plain = selectors.flatMap((fields, index) => (fields.length === 0 ? index : []));
       expect([shared, plain, twice(selectors.flat())]).toEqual([shared, [0], []]);
+      // A client selects among the routes, which are generated from the table.
+      const selected = selectors.map(([field = 'none']) => routeOf(shared, { [field]: 1 }).http);
+      expect(selected).toEqual(sharing.map(({ http }) => http));
     }
   });
 

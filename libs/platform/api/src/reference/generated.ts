@@ -29,8 +29,12 @@ function routeLine({
   idempotent,
   waits,
   internal,
+  selectedBy,
 }: NamedOperation): string {
-  const route = { by, http, query, verb, raw, idempotent, waits, internal } satisfies Record<keyof Route, unknown>;
+  const route = { by, http, query, verb, raw, idempotent, waits, internal, selectedBy } satisfies Record<
+    keyof Route,
+    unknown
+  >;
   return `  "${name}": ${JSON.stringify(route)}`;
 }
 
