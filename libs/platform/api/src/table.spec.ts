@@ -72,7 +72,7 @@ describe('the table of API operations', () => {
       const plain = selectors.flatMap((fields, index) => (fields.length === 0 ? index : []));
       expect([shared, plain, twice(selectors.flat())]).toEqual([shared, [0], []]);
       // A client selects among the routes, which are generated from the table.
-      const selected = selectors.map(([field = 'none']) => routeOf(shared, { [field]: 1 }).http);
+      const selected = selectors.map(([field = 'none']) => routeOf(String(shared), { [field]: 1 }).http);
       expect(selected).toEqual(sharing.map(({ http }) => http));
     }
   });
