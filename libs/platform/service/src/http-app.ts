@@ -1,7 +1,6 @@
-import { type DynamicModule, type NestApplicationOptions, type RawBodyRequest } from '@nestjs/common';
+import { type DynamicModule, type NestApplicationOptions } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { ApiError } from '@concordat/api';
 import { writeJson } from '@concordat/protocol';
 import { randomUUID } from 'node:crypto';
 import { type Server } from 'node:http';
@@ -9,17 +8,10 @@ import { type Certificate, followCertificate } from './access/certificate';
 import { admitCallers, enableCors, type AccessPolicy } from './access/access-policy';
 import { answerSocket } from './answer-socket';
 import { answerFrameworkError, type ErrorSink } from './http-errors';
-
-/** A parsed request body, or the reason why it is invalid. The reason completes the sentence "body is ...". */
-type BodyReading = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: string };
+import { acceptJsonOnly, type BodyOptions } from './json-body';
 
 /** How a service reads HTTP requests and writes responses. */
-export interface HttpOptions {
-  /** Parses a body as JSON. It must not throw, however deeply the body is nested. */
-  readonly readBody: (body: Uint8Array) => BodyReading;
-  readonly bodyBytesMax: number;
-  /** The limits of the routes that do not use `bodyBytesMax`, by method and path, such as `POST /a/b`. */
-  readonly routeBytesMax?: Readonly<Record<string, number>>;
+export interface HttpOptions extends BodyOptions {
   /** Returns the headers that every response carries in addition to `X-Request-ID`. */
   readonly stateHeaders?: StateHeaders;
 }
@@ -42,40 +34,6 @@ function rejectSchema(): never {
  * and `writeJson` serializes responses.
  */
 const NO_SCHEMAS = { compilersFactory: { buildValidator: rejectSchema, buildSerializer: rejectSchema } };
-
-/** The UTF-8 byte order mark, which some editors put at the start of a file. */
-const BYTE_ORDER_MARK = Buffer.of(0xef, 0xbb, 0xbf);
-
-/**
- * Installs the JSON body parser. Any other content type is rejected with 415. As is usual in Nest, handlers find the
- * unparsed body in `rawBody`.
- */
-function acceptJsonOnly(adapter: FastifyAdapter, { readBody, bodyBytesMax, routeBytesMax }: HttpOptions): void {
-  const fastify = adapter.getInstance();
-  fastify.removeAllContentTypeParsers();
-  fastify.addHook('onRoute', (route) => {
-    const limit = routeBytesMax?.[`${String(route.method)} ${route.url}`];
-    if (limit !== undefined) route.bodyLimit = limit;
-  });
-  const options = { parseAs: 'buffer', bodyLimit: bodyBytesMax } as const;
-  fastify.addContentTypeParser<Buffer>('application/json', options, (request, body, done) => {
-    // For an unknown route, which anybody may call, Fastify applies its default of 1 MiB instead of `bodyLimit`.
-    if (request.is404 && body.length > bodyBytesMax) {
-      done(new ApiError(413, 'PAYLOAD_TOO_LARGE', 'Request body is too large'));
-      return;
-    }
-    const text = body.subarray(0, 3).equals(BYTE_ORDER_MARK) ? body.subarray(3) : body;
-    (request as RawBodyRequest<typeof request>).rawBody = text;
-    const reading = readBody(text);
-    if (reading.ok) done(null, reading.value);
-    else
-      done(
-        new ApiError(400, 'MALFORMED_JSON', `body is ${reading.reason}`, [
-          { field: 'body', message: `is ${reading.reason}` },
-        ]),
-      );
-  });
-}
 
 /**
  * Creates a Nest application on Fastify that accepts JSON and enforces the access policy. The module must provide
