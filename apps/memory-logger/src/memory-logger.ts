@@ -43,8 +43,8 @@ export interface MemoryLoggerOptions {
 
 const SCHEDULES = {
   // A decision wakes these three tasks. They poll in case a notice was lost, or a member withheld data.
-  decisions: { periodMs: 1_000, periodMaxMs: 5_000, restMs: 250 },
-  tickets: { periodMs: 1_000, periodMaxMs: 30_000, restMs: 250 },
+  decisions: { periodMs: 1_000, periodMaxMs: 5_000, restMs: 500 },
+  tickets: { periodMs: 1_000, periodMaxMs: 30_000, restMs: 500 },
   changes: { periodMs: 5_000, periodMaxMs: 30_000, restMs: 500 },
   epochs: { periodMs: 30_000 },
   heads: { periodMs: 10_000 },

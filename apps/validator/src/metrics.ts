@@ -20,11 +20,12 @@ import { Counter, type Registry } from 'prom-client';
 
 /**
  * The possible results of verifying a message from the broker. `unchecked` means that the validator was overloaded and
- * did not verify the content. The message's header was still checked for contradictions.
+ * did not verify the content, and `skipped` that the message was not in its sample. In both cases, the header was still
+ * checked for contradictions.
  */
-export const CHECK_OUTCOMES = ['valid', 'unchecked', ...REJECTION_CODES] as const;
+export const CHECK_OUTCOMES = ['valid', 'unchecked', 'skipped', ...REJECTION_CODES] as const;
 /** One of CHECK_OUTCOMES. */
-export type CheckOutcome = 'valid' | 'unchecked' | RejectionCode;
+export type CheckOutcome = 'valid' | 'unchecked' | 'skipped' | RejectionCode;
 
 const KINDS = Object.keys(MESSAGE_KINDS) as MessageKind[];
 const ANSWER_BUCKETS_S = [

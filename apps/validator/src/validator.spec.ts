@@ -1,6 +1,7 @@
 import { digest, encodeMessage, sequence, toHex, view, type Draft } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { goldenCertificate, goldenMessage, WatchedSwarm } from './testing/watched-swarm';
+import { SAMPLE_BYTES_PER_SECOND } from './watch/content-sample';
 
 const commit = (letter: string, at = 9): Draft => ({
   kind: 'commit',
@@ -148,6 +149,20 @@ describe("the validator (an auditing service) that watches the members' messages
     });
     expect(await swarm.validator.checkEvidence(changed(proof, 80))).toMatchObject({ verdict: 'invalid' });
     expect(await swarm.series('byzantine_detections{kind="equivocation"}')).toBe(1);
+  });
+
+  it('detects equivocation among messages whose content it skips, and counts only the others as checked', async () => {
+    const swarm = new WatchedSwarm();
+    await swarm.validator.start();
+    const [first, second] = [swarm.signAs(1, commit('a')), swarm.signAs(1, commit('b'))];
+    const now = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
+    hear(swarm, ...Array.from({ length: 1_000 }, () => goldenMessage('status')), first, second);
+    now.mockRestore();
+    expect(swarm.published).toHaveLength(1);
+    const taken = Math.ceil(SAMPLE_BYTES_PER_SECOND / goldenMessage('status').length);
+    expect(await swarm.series('validator_checks_total{outcome="skipped"}')).toBe(1_002 - taken);
+    await until('the checks', () => swarm.validator.checkedMessages().valid === taken);
+    expect(swarm.validator.checkedMessages().all).toBe(taken);
   });
 
   it('detects equivocation in the first messages of a new epoch', async () => {

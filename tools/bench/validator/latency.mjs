@@ -98,11 +98,11 @@ async function flood(bus, swarm, n, port) {
   }
   while (foundMs === undefined && performance.now() - startMs < 60_000) await pause(5);
   const received = (await metric(port, 'validator_messages_total')) - before;
-  const unchecked = await metric(port, 'validator_checks_total{outcome="unchecked"}');
+  const skipped = await metric(port, 'validator_checks_total{outcome="skipped"}');
   const seconds = (foundMs - startMs) / 1000;
   console.log(
     `${String(n).padStart(3)}  ${received} of ${votes.length + 2} votes received, final contradiction found after ${seconds.toFixed(2)} s: ` +
-      `${Math.round(received / seconds)}/s; content of ${unchecked} not checked`,
+      `${Math.round(received / seconds)}/s; content of ${skipped} skipped`,
   );
 }
 

@@ -12,6 +12,7 @@ import {
 } from '@concordat/protocol';
 import { MemberTraffic } from '@concordat/service';
 import { CHECK_OUTCOMES, type CheckOutcome, type ValidatorMetrics } from '../metrics';
+import { ContentSample } from './content-sample';
 
 /** The dependencies of a BusWatch. */
 export interface BusWatchOptions {
@@ -37,11 +38,12 @@ const VERIFIED_IMMEDIATELY: ReadonlySet<MessageKind> = new Set(['viewChange', 'n
 /**
  * Observes every message between members. The header of each message is compared with earlier headers as soon as it
  * arrives. This comparison is cheap, because signatures are checked only if two headers conflict, so no contradiction
- * is missed under load. The message content is verified later, as time permits.
+ * is missed under load. The content of a sample of the messages is verified later, as time permits.
  */
 export class BusWatch {
   private readonly witness: Witness;
   private readonly traffic: MemberTraffic;
+  private readonly sample = new ContentSample();
   /**
    * The number of received messages by kind. Plain numbers are used because incrementing a labelled Prometheus counter
    * costs as much as decoding the message.
@@ -63,6 +65,11 @@ export class BusWatch {
         this.received[statement.kind]++;
         this.observeStatement({ statement, signature: signature.slice() });
       },
+      isWanted: (kind, bytes, receivedMs) => {
+        const isTaken = this.sample.takes(kind, bytes, receivedMs);
+        if (!isTaken) this.outcomes.skipped++;
+        return isTaken;
+      },
       onVerified: (outcome) => this.onChecked(outcome),
       onUnchecked: () => this.outcomes.unchecked++,
     });
@@ -76,8 +83,8 @@ export class BusWatch {
 
   /** How many messages have been verified since startup, and how many of those were valid. */
   get checked(): { readonly all: number; readonly valid: number } {
-    const { unchecked: _, ...checked } = this.outcomes;
-    return { all: sumOf(Object.values(checked)), valid: checked.valid };
+    const { unchecked, skipped, valid } = this.outcomes;
+    return { all: sumOf(Object.values(this.outcomes)) - unchecked - skipped, valid };
   }
 
   /** Subscribes to all broadcast and direct messages between members. */

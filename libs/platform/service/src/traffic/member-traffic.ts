@@ -40,6 +40,8 @@ export interface MemberTrafficOptions {
    * into the socket's buffer.
    */
   readonly onFrame?: (frame: Frame) => void;
+  /** Returns false for a message that need not be verified. By default, all are verified. */
+  readonly isWanted?: (kind: MessageKind, bytes: number, receivedMs: number) => boolean;
   /** Called later with the verified message, or with the reason why it was rejected. */
   readonly onVerified: (outcome: Verified | Rejection, message: ObservedMessage) => void;
   /** Called for each message that is skipped because of overload. */
@@ -94,7 +96,7 @@ export class MemberTraffic {
 
   private receive(view: Uint8Array, to: string | undefined): void {
     if (isRouteProbe(view)) return;
-    const { follower, verifiedImmediately = NOTHING, onFrame, onVerified } = this.options;
+    const { follower, verifiedImmediately = NOTHING, onFrame, isWanted, onVerified } = this.options;
     const { epochs } = follower;
     const receivedMs = performance.now();
     const frame = decodeTransportFrame(view, epochs.limits);
@@ -104,17 +106,17 @@ export class MemberTraffic {
     }
     const { epoch, kind } = frame.statement;
     // Copy the bytes, because `view` points into the socket's buffer.
-    const message = { bytes: new Uint8Array(view), to, receivedMs };
+    const copy = (): ObservedMessage => ({ bytes: new Uint8Array(view), to, receivedMs });
     // The next epoch has probably begun, and its member table has not arrived yet.
     if (epoch === epochs.newest.epoch + 1) {
-      this.hold(message);
+      this.hold(copy());
       return;
     }
     // This process was disconnected or paused during several epoch changes.
     if (epoch > epochs.newest.epoch) void follower.catchUp();
     onFrame?.(frame);
-    if (verifiedImmediately.has(kind)) this.verify(message);
-    else this.checks.add(message);
+    if (verifiedImmediately.has(kind)) this.verify(copy());
+    else if (isWanted?.(kind, view.length, receivedMs) !== false) this.checks.add(copy());
   }
 
   private verify(message: ObservedMessage): void {
