@@ -323,6 +323,13 @@ export const STATE_RULES = [
     killers: [test('node/state/attestation-groups')],
   },
   {
+    name: 'attestation-requested-without-a-deadline',
+    section: '14',
+    rule: 'A member repeats a request for an attestation for at most 1.5 s.',
+    patches: [patch('node/state/attestation-groups', 'nowMs < untilMs', 'true')],
+    killers: [test('node/state/attestation-groups')],
+  },
+  {
     name: 'signatures-requested-for-a-forgery',
     section: '14',
     rule: 'A member requests attestations only for an envelope that it has verified and admitted.',

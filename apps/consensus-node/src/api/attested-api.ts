@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { keepable, nativeHash } from '@concordat/crypto';
 import {
@@ -25,7 +26,8 @@ import { isOfMember } from '../load/call-queue';
 import { FULL_RESULT_COST, resultCost, SIGNATURES_COST } from '../load/costs';
 import { QUEUE_WAIT_MS } from '../load/member-load';
 import { type OrderingPort } from '../member/member-port';
-import { ATTEST_WAIT_MS, type Attested, type EarlyResponses } from '../state/attesters';
+import { ATTEST_WAIT_MS } from '../state/attestation-groups';
+import { type Attested, type EarlyResponses } from '../state/attesters';
 import { parallelCalls } from './code-requests';
 import { deletedTicket } from './deleted-ticket';
 import { LockTurns } from './lock-turns';
@@ -39,8 +41,10 @@ import { behind, checkedRequest, checkProtocol, compactedError, notAttested, not
 const CHANGES_BYTES_MAX = BROKER_PAYLOAD_BYTES - 64 * 1024;
 /** JSON writes a control character as six bytes. */
 const ESCAPED_BYTES_MAX = 6;
-/** One call signs results for this long. Large results or RSA signatures would otherwise hold up the main thread. */
+/** A call gives up the main thread after signing for this long, which large results or RSA signatures can take. */
 const SIGNING_MS = 10;
+/** A waiting call is checked after every batch, so it waits only for its first few envelopes. */
+const AWAITED_ENVELOPES_MAX = 4;
 
 /**
  * Serves shared-state results that f + 1 members sign, for clients that trust no single member (Spec §14.7). All
@@ -136,21 +140,24 @@ export class AttestedApi {
     return this.sign(question, await this.answerTo(question));
   }
 
-  /** Waits for the results of any of the envelopes, and signs those that this member then has. */
+  /** Waits for the results of one of the envelopes, and signs those that this member then has. */
   async attestResults({ envelopes }: InputOf<'attest_results'>): Promise<AnswerOf<'attest_results'>> {
-    const { shared } = this.member;
-    const hasResults = (envelope: string): boolean => shared.resultsOf(envelope) !== undefined;
-    if (!(await this.until(() => envelopes.some(hasResults))))
-      throw behind('this member has no results for any of the envelopes');
-    let endMs: number | undefined;
-    const signatures = envelopes.map((envelope) => {
-      const results = shared.resultsOf(envelope);
-      if (results === undefined) return null;
-      const nowMs = this.member.monotonicMs();
-      endMs ??= nowMs + SIGNING_MS;
-      return nowMs < endMs ? this.sign({ envelope }, results).signature : null;
-    });
-    return { signatures };
+    const { member } = this;
+    const hasResults = (envelope: string): boolean => member.shared.resultsOf(envelope) !== undefined;
+    const awaited = envelopes.slice(0, AWAITED_ENVELOPES_MAX);
+    if (!envelopes.some(hasResults)) await this.until(() => awaited.some(hasResults));
+    const signatures: (string | null)[] = [];
+    let endMs = member.monotonicMs() + SIGNING_MS;
+    for (const envelope of envelopes) {
+      if (member.monotonicMs() >= endMs) {
+        await member.load.after(nextTurn());
+        endMs = member.monotonicMs() + SIGNING_MS;
+      }
+      const results = member.shared.resultsOf(envelope);
+      signatures.push(results === undefined ? null : this.sign({ envelope }, results).signature);
+    }
+    if (signatures.some((signature) => signature !== null)) return { signatures };
+    throw behind('this member has no results for any of the envelopes');
   }
 
   private sign(question: Question, answer: unknown): Attestation {

@@ -10,7 +10,7 @@ import {
   isFailure,
   withoutUnsignedMessage,
 } from '@concordat/shared-state';
-import { ATTEST_WAIT_MS } from '../state/attesters';
+import { ATTEST_WAIT_MS } from '../state/attestation-groups';
 import { OPERATOR } from '../testing/fake-member';
 import { refused, type StateAnswer, StateCalls, stateEnvelope } from '../testing/state-calls';
 
@@ -221,14 +221,26 @@ describe("a member's signatures on the results of several requests", () => {
     expect(await answer).toMatchObject(refused(503, 'BEHIND'));
   });
 
-  it('stop after 10 ms of signing, but include at least one', async () => {
+  it('are all returned, but the call gives up the main thread after 10 ms of signing', async () => {
     const { id, body } = stateEnvelope(calls.member, [PUT]);
     await calls.ask('state/submit', body);
     const signature = await signatureOf(id);
+    const after = jest.spyOn(calls.member.load, 'after');
     let nowMs = calls.member.monotonicMs();
     jest.spyOn(calls.member, 'monotonicMs').mockImplementation(() => (nowMs += 11));
     const answer = await calls.ask('state/attest/results', { envelopes: [UNKNOWN, id, id] });
-    expect(answer.body).toEqual({ signatures: [null, signature, null] });
+    expect(answer.body).toEqual({ signatures: [null, signature, signature] });
+    expect(after).toHaveBeenCalledTimes(3);
+  });
+
+  it('wait only for the first four envelopes, and then include the later ones', async () => {
+    const { id, body } = stateEnvelope(calls.member, [PUT]);
+    const until = jest.spyOn(calls.member.shared, 'until');
+    const answer = calls.ask('state/attest/results', { envelopes: [...Array<string>(4).fill(UNKNOWN), id] });
+    await calls.ask('state/submit', body);
+    expect(until.mock.calls.find(([, waitMs]) => waitMs === ATTEST_WAIT_MS)?.[0]()).toBe(false);
+    calls.pass(ATTEST_WAIT_MS);
+    expect((await answer).body).toEqual({ signatures: [null, null, null, null, await signatureOf(id)] });
   });
 
   it.each([0, 65])('are refused for %d envelopes', async (count) => {

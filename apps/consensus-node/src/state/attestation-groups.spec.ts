@@ -1,15 +1,16 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ATTESTED_ENVELOPES_MAX } from '@concordat/api';
 import { nodeId } from '@concordat/protocol';
-import { AttestationGroups } from './attestation-groups';
+import { ATTEST_WAIT_MS, AttestationGroups } from './attestation-groups';
 
 const PEER = nodeId('n2');
 const OPEN = 'open';
 
-function createGroups() {
+function createGroups(isBusy = true) {
   const messages: { envelopes: readonly string[]; resolve: (value: unknown) => void; reject: () => void }[] = [];
   const groups = new AttestationGroups(
     (_, envelopes) => new Promise((resolve, reject) => messages.push({ envelopes, resolve, reject })),
+    () => isBusy,
   );
   const outcomes: Record<string, unknown> = {};
   return {
@@ -53,6 +54,24 @@ describe("the requests for one member's attestations", () => {
     await respond(0, { signatures: [null, 'B'] });
     expect(sent()).toEqual(['ab', 'ac']);
     expect(outcomes).toEqual({ a: OPEN, b: signed('B'), c: OPEN });
+  });
+
+  it('of an idle member do not wait for a response', async () => {
+    const { request, sent } = createGroups(false);
+    request('abc');
+    await nextTurn();
+    expect(sent()).toEqual(['a', 'bc']);
+  });
+
+  it('are not repeated after their deadline, although the member signs others', async () => {
+    const { request, respond, sent, outcomes } = createGroups();
+    request('ab', false);
+    await nextTurn();
+    const now = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + ATTEST_WAIT_MS);
+    await respond(0, { signatures: ['', null] });
+    now.mockRestore();
+    expect(sent()).toEqual(['ab']);
+    expect(outcomes).toStrictEqual({ a: signed(''), b: undefined });
   });
 
   it('do not wait behind an envelope that is never executed, once their own is', async () => {

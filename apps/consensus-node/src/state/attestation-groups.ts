@@ -4,8 +4,13 @@ import { getOrInsert, isRecord, type NodeId } from '@concordat/protocol';
 /** Requests a member's signatures on the results of envelopes. Rejects if it returns none. They are verified later. */
 export type AskForGroup = (node: NodeId, envelopes: readonly string[]) => Promise<unknown>;
 
+/** How long a member waits to catch up with the member that requests its attestation. */
+export const ATTEST_WAIT_MS = 1_500;
+
 interface Wanted {
   readonly envelope: string;
+  /** The request is not repeated after this time, from `performance.now()`. */
+  readonly untilMs: number;
   readonly resolve: (attestation: unknown) => void;
 }
 
@@ -18,13 +23,16 @@ interface Peer {
 
 /**
  * Combines the requests for one member's attestations into few messages (Spec §14.7). That member responds when it has
- * executed a batch with any of the envelopes. Early requests wait for that response, so a busy member sends about one
- * message for each batch, and an idle member sends each request at once.
+ * executed a batch with any of the envelopes. The early requests of a busy member wait for that response, so it sends
+ * about one message for each batch.
  */
 export class AttestationGroups {
   private readonly peers = new Map<NodeId, Peer>();
 
-  constructor(private readonly ask: AskForGroup) {}
+  constructor(
+    private readonly ask: AskForGroup,
+    private readonly isBusy: () => boolean,
+  ) {}
 
   /**
    * Resolves with a member's unverified attestation, or with undefined if it returns none. `isEarly` means that this
@@ -33,9 +41,9 @@ export class AttestationGroups {
   request(node: NodeId, envelope: string, isEarly: boolean): Promise<unknown> {
     const peer = getOrInsert(this.peers, node, () => ({ unsent: [], open: 0, isScheduled: false }));
     return new Promise((resolve) => {
-      peer.unsent.push({ envelope, resolve });
-      if (!isEarly) this.sendAfterTurn(node, peer);
-      else if (peer.open === 0 || peer.unsent.length >= ATTESTED_ENVELOPES_MAX) this.send(node, peer);
+      peer.unsent.push({ envelope, untilMs: performance.now() + ATTEST_WAIT_MS, resolve });
+      if (isEarly && (peer.open === 0 || peer.unsent.length >= ATTESTED_ENVELOPES_MAX)) this.send(node, peer);
+      else if (!isEarly || !this.isBusy()) this.sendAfterTurn(node, peer);
     });
   }
 
@@ -65,7 +73,7 @@ export class AttestationGroups {
     if (peer.open === 0 && !peer.isScheduled) this.peers.delete(node);
   }
 
-  /** Every response ends at least one request, so a faulty member cannot have a group repeated forever. */
+  /** A response without a signature ends all its requests, so a faulty member cannot have a group repeated at once. */
   private onResponse(node: NodeId, peer: Peer, group: readonly Wanted[], response: unknown): void {
     const signatures: unknown = isRecord(response) ? response['signatures'] : undefined;
     const unsigned: Wanted[] = [];
@@ -74,8 +82,10 @@ export class AttestationGroups {
       if (typeof signature === 'string') wanted.resolve({ node_id: node, signature });
       else unsigned.push(wanted);
     }
-    if (unsigned.length < group.length) peer.unsent.unshift(...unsigned);
-    else for (const { resolve } of group) resolve(undefined);
+    const nowMs = performance.now();
+    const repeated = unsigned.length < group.length ? unsigned.filter(({ untilMs }) => nowMs < untilMs) : [];
+    peer.unsent.unshift(...repeated);
+    for (const wanted of unsigned) if (!repeated.includes(wanted)) wanted.resolve(undefined);
     peer.open--;
     this.send(node, peer);
   }

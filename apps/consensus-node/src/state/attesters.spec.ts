@@ -7,13 +7,14 @@ const QUESTION = { envelope: 'a'.repeat(64) };
 const ANSWER = [{ revision: 1 }];
 
 /** Returns the attesters of n1. Its peers sign with their current keys, unless they are silent. */
-function createSwarm(silent: readonly string[] = [], isBusy = false) {
+function createSwarm(silent: readonly string[] = [], isBusy = false, delaysMs: Record<string, number> = {}) {
   const member = new FakeMember();
   let { committee } = member;
   const keys: KeyPair[] = [...MEMBER_KEYS];
   const asked: string[] = [];
   const respond = (peer: string, response: unknown) => {
     asked.push(peer);
+    if (peer in delaysMs) return new Promise((resolve) => setTimeout(resolve, delaysMs[peer], response));
     return new Promise((resolve) => silent.includes(peer) || resolve(response));
   };
   const attestersOf = (node: NodeId): Attesters => {
@@ -66,6 +67,18 @@ describe('a member that asks peers in advance to sign the result of a still unde
     expect(asked).toEqual(['n2']);
     await jest.advanceTimersByTimeAsync(2);
     expect((await gathering)?.attestations).toMatchObject([{ node_id: 'n1' }, { node_id: 'n3' }]);
+  });
+
+  it.each([
+    ['signs in time', [], { n2: 40 }, 'n2'],
+    ['signs just before all are asked', [], { n2: 240 }, 'n3'],
+    ['is silent, and the others are slow', ['n2'], { n3: 60, n0: 70 }, 'n0'],
+  ])('if it is busy and its first peer %s, chooses the next peer accordingly', async (_, silent, delaysMs, next) => {
+    const { attesters } = createSwarm(silent, true, delaysMs);
+    const gathering = attesters.gather(QUESTION, ANSWER, attesters.askEarly(QUESTION));
+    await jest.advanceTimersByTimeAsync(400);
+    expect((await gathering)?.attestations).toHaveLength(2);
+    expect([...attesters.askEarly(QUESTION).keys()]).toEqual([next]);
   });
 
   it.each(['n2', 'n2b'])(

@@ -4,7 +4,7 @@ import { type Bus } from '@concordat/nats';
 import { type Committee, type MemberIndex, type NodeId, supports, toBase64Url } from '@concordat/protocol';
 import { type Attestation, attestedBytes, attesterOf, type Question } from '@concordat/shared-state';
 import { type SwarmIdentity } from '../identity/read-swarm';
-import { type AskForGroup, AttestationGroups } from './attestation-groups';
+import { type AskForGroup, ATTEST_WAIT_MS, AttestationGroups } from './attestation-groups';
 
 /** Requests a member's attestation. Rejects if the member returns none. The response is verified later. */
 export type AskAttester = (node: NodeId, question: Question) => Promise<unknown>;
@@ -30,14 +30,14 @@ export interface AttesterPorts {
   readonly isBusy: () => boolean;
 }
 
-/** How long a member waits to catch up with the member that requests its attestation. */
-export const ATTEST_WAIT_MS = 1_500;
 /**
  * A member first asks only f other members for their signatures. If they have not all signed within this time, it asks
  * the remaining members too. The time counts from the member's own result, so it does not include the decision.
  * A busy member waits longer, because its peers are probably busy too, and further requests would add to their load.
  */
 const ASK_ALL_AFTER_MS = { idle: 50, busy: 250 };
+/** A member that signs later than this is asked last, so that it cannot use the longer wait to delay every call. */
+const PROMPT_MS = ASK_ALL_AFTER_MS.idle;
 /**
  * The limit on unanswered early requests to one member. That member checks each of them after every batch, and they
  * count against its limit on waiting callers.
@@ -61,6 +61,8 @@ export function askAttesters(bus: Pick<Bus, 'request'>, swarm: string): Pick<Att
 export class Attesters {
   /** The members whose signatures arrived in time, most recent last. They are asked first. */
   private readonly prompt = new Set<NodeId>();
+  /** The members whose signatures were late or invalid, most recent last. They are asked last. */
+  private readonly late = new Set<NodeId>();
   /** The number of unanswered early requests, by member. */
   private readonly unanswered = new Map<NodeId, number>();
   private signer:
@@ -70,7 +72,7 @@ export class Attesters {
   private order: { readonly committee: Committee; readonly others: readonly NodeId[] } | undefined;
 
   constructor(private readonly ports: AttesterPorts) {
-    this.groups = new AttestationGroups(ports.askForGroup);
+    this.groups = new AttestationGroups(ports.askForGroup, () => ports.isBusy());
   }
 
   /** Returns this member's attestation of a result, or undefined if this node is not currently a member. */
@@ -109,39 +111,46 @@ export class Attesters {
     if (own !== undefined && self !== undefined && committee.isVoter(self)) signed.set(self, own);
     const others = this.othersInOrder(committee);
     const unasked = others.filter((node) => early?.has(node) !== true);
+    /** The members whose response is missing, each with the time since which it could have responded. */
+    const open = new Map<NodeId, number>();
     return new Promise((resolve) => {
-      let [open, isOver] = [0, false];
+      let isOver = false;
       const askSome = (count: number): void => {
         for (const node of unasked.splice(0, count)) {
-          open++;
+          open.set(node, performance.now());
           void this.responseOf(node, question, false).then((response) => take(node, response));
         }
         const isEnough = committee.hasHonest(signed.keys());
-        if (!isEnough && open > 0) return;
+        if (!isEnough && open.size > 0) return;
         isOver = true;
         clearTimeout(timer);
         resolve(isEnough ? { epoch: committee.epoch, attestations: [...signed.values()] } : undefined);
       };
       const take = (node: NodeId, response: unknown, isEarly = false): void => {
-        open--;
+        const waitedMs = performance.now() - (open.get(node) ?? 0);
+        open.delete(node);
         if (isOver) return;
         const member = attesterOf(basis, bytes, response);
         const isValid = member !== undefined && member === committee.indexOf(node);
-        this.rank(node, isValid);
+        this.rank(node, isValid && waitedMs < PROMPT_MS);
         if (isValid) signed.set(member, { node_id: node, signature: (response as Attestation).signature });
         // An honest member fails an early request if the decision takes longer than ATTEST_WAIT_MS, or signs it with
         // the key of an epoch that has ended since. The member is therefore asked once more.
         if (!isValid && isEarly) unasked.push(node);
         askSome(isValid ? 0 : Infinity);
       };
-      const timer = setTimeout(() => askSome(Infinity), ASK_ALL_AFTER_MS[this.ports.isBusy() ? 'busy' : 'idle']);
+      const askAll = (): void => {
+        for (const node of open.keys()) this.rank(node, false);
+        askSome(Infinity);
+      };
+      const timer = setTimeout(askAll, ASK_ALL_AFTER_MS[this.ports.isBusy() ? 'busy' : 'idle']);
       for (const [node, responding] of early ?? []) {
         if (!others.includes(node)) continue;
-        open++;
+        open.set(node, performance.now());
         if ('envelope' in question) this.groups.onExecuted(node, question.envelope);
         void responding.then((response) => take(node, response, true));
       }
-      askSome(Math.max(0, committee.f + 1 - signed.size - open));
+      askSome(Math.max(0, committee.f + 1 - signed.size - open.size));
     });
   }
 
@@ -155,7 +164,8 @@ export class Attesters {
     if (isPrompt && this.prompt.has(node) && this.order?.others[0] === node) return;
     this.order = undefined;
     this.prompt.delete(node);
-    if (isPrompt) this.prompt.add(node);
+    this.late.delete(node);
+    (isPrompt ? this.prompt : this.late).add(node);
   }
 
   private countUnanswered(node: NodeId, more: number): void {
@@ -166,8 +176,8 @@ export class Attesters {
 
   /**
    * Returns the order in which to ask the other members for signatures. Members that recently responded in time come
-   * first. The rest follow in member table order, starting after this member, so that different members ask different
-   * peers.
+   * first. Those that were not asked yet follow in member table order, starting after this member, so that different
+   * members ask different peers.
    */
   private othersInOrder(committee: Committee): readonly NodeId[] {
     if (this.order?.committee === committee) return this.order.others;
@@ -175,7 +185,9 @@ export class Attesters {
     const voters = committee.voters.flatMap((index) => committee.member(index)?.nodeId ?? []);
     const behind = voters.indexOf(nodeId) + 1;
     const prompt = [...this.prompt].reverse().filter((node) => voters.includes(node));
-    const others = [...new Set([...prompt, ...voters.slice(behind), ...voters])].filter((node) => node !== nodeId);
+    const untried = [...voters.slice(behind), ...voters].filter((node) => !this.late.has(node));
+    const late = [...this.late].filter((node) => voters.includes(node));
+    const others = [...new Set([...prompt, ...untried, ...late])].filter((node) => node !== nodeId);
     this.order = { committee, others };
     return others;
   }

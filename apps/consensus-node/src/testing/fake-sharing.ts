@@ -12,7 +12,8 @@ import {
   type Result,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
-import { ATTEST_WAIT_MS, Attesters } from '../state/attesters';
+import { ATTEST_WAIT_MS } from '../state/attestation-groups';
+import { Attesters } from '../state/attesters';
 import { MemberState } from '../state/member-state';
 import { SavedTimes } from '../state/saved-times';
 import { echoSandbox } from './echo-sandbox';

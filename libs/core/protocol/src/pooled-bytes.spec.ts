@@ -11,4 +11,9 @@ describe('pooledBytes', () => {
     expect(arrays.map(({ length }) => length)).toEqual(lengths);
     expect(arrays.filter((bytes, index) => bytes.some((byte) => byte !== index + 1))).toEqual([]);
   });
+
+  it('still works after a length that is not a number', () => {
+    expect(pooledBytes(NaN)).toHaveLength(0);
+    expect(pooledBytes(100)).toHaveLength(100);
+  });
 });

@@ -11,7 +11,7 @@ let used = 0;
  * keeps the whole buffer in memory.
  */
 export function pooledBytes(length: number): Uint8Array {
-  if (length < POOLED_BYTES.min || length > POOLED_BYTES.max) return new Uint8Array(length);
+  if (!(length >= POOLED_BYTES.min && length <= POOLED_BYTES.max)) return new Uint8Array(length);
   if (used + length > slab.length) {
     slab = new Uint8Array(SLAB_BYTES);
     used = 0;

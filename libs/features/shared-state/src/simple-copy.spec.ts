@@ -23,6 +23,7 @@ describe('simpleCopy', () => {
     ['a list', { leases: [1] }],
     ['a date', { key: new Date(0) }],
     ['a function', { toJSON: () => ({}) }],
+    ['a hidden toJSON', Object.defineProperty({ a: 1 }, 'toJSON', { value: () => ({}) })],
     ['deeper nesting', { a: { b: { c: 1 } } }],
     ['the field __proto__', JSON.parse('{"__proto__":{"op":"get"}}')],
   ])('leaves a request with %s to the caller', (_, request) => {

@@ -12,6 +12,7 @@ const isScalar = (value: unknown): boolean =>
 export function simpleCopy(request: unknown, depthMax = 1): object | undefined {
   if (typeof request !== 'object' || request === null || Object.getPrototypeOf(request) !== Object.prototype)
     return undefined;
+  if ('toJSON' in request) return undefined;
   const copy: Record<string, unknown> = {};
   for (const field of Object.keys(request)) {
     const value: unknown = Reflect.get(request, field);

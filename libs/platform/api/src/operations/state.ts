@@ -449,7 +449,7 @@ export const STATE = topic('Shared state', ['member'], {
   attest_results: {
     ...read,
     summary:
-      "Returns this member's signatures on the results of several envelopes, once it has executed any of them. Members call this on each other.",
+      "Returns this member's signatures on the results of several envelopes, once it has executed some of them. Members call this on each other.",
     since: '0.6.0',
     http: 'POST /api/v1/state/attest/results',
     verb: 'state.attest',

@@ -189,6 +189,18 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       await expect(bus.request('t.silent', bytesOf(''), { timeoutMs: 30 })).rejects.toMatchObject({ code: 'timeout' });
     });
 
+    it('rejects open and new requests when it closes, and does not wait for their timeouts', async () => {
+      const [bus, silent] = [await connect(), await connect()];
+      const got = await collect(silent, 't.open');
+      const request = () =>
+        bus.request('t.open', bytesOf(''), { timeoutMs: 3_600_000 }).catch((error: unknown) => error);
+      const open = request();
+      await until('the request', () => got.length === 1);
+      const closing = bus.close();
+      const failures = await Promise.all([open, request(), closing.then(request)]);
+      expect(failures.map((failure) => failure instanceof BusRequestError)).toEqual([true, true, true]);
+    });
+
     it.each(['', 'a b', 'a\r\nPUB x 0', 'a..b', '.a', 'a.', 'a.*', 'a.>'])(
       'refuses to publish on the invalid subject %j',
       async (subject) => {
