@@ -107,7 +107,8 @@ async function endure(swarm: Swarm, connectClient: ConnectClient, setup: Setup):
  * Runs a swarm with guards under a mixed workload. `seconds` is the interval between restarts and epoch changes. One
  * member, the guards and the broker never restart, because that would hide a leak. Results go to `endurance-runs/`.
  * Caches and files fill for 20 minutes, so a run below 40 minutes can report growth. One hour detects a leak of about
- * 15 MiB per hour.
+ * 15 MiB per hour. The last quarter of the run may exceed the two before it by 5% for heap, disk and open files, 10% for
+ * resident memory, and 50% for latency. A failed call or a lost lock also fails the run.
  */
 export async function main(minutes = '60', engine = 'pbft', seconds = '60'): Promise<void> {
   const durationMs = MINUTE_MS * numberUpTo(MINUTES_MAX, 'MINUTES', minutes);

@@ -38,7 +38,10 @@ async function fill(log: TicketLog, perDay: number, days: number): Promise<void>
     }
 }
 
-/** Fills a logger's real files on virtual days, and fails if a ticket of the first day is missing. */
+/**
+ * Fills a logger's real files on virtual days, and fails if a ticket of the first day is missing. Each ticket has two
+ * votes and 200 bytes of arguments.
+ */
 export async function main(perDayText = '1000', daysText = '400'): Promise<void> {
   const perDay = Number(perDayText);
   const days = Number(daysText);

@@ -100,7 +100,7 @@ async function measure(swarm: Swarm, connectClient: ConnectClient, count: number
 
 /**
  * Compares a counter's call with a put and with compare-and-swap, in turns on one swarm. Latencies are those of one
- * agent, and rates those of all agents. Each agent has its own key and connection.
+ * agent, and rates those of all agents. Each agent has its own key and connection, and retries a failed swap at once.
  */
 export async function main(engines?: string, rounds = '7'): Promise<void> {
   if (!/^[1-9]\d*$/.test(rounds)) throw new Error(`"${rounds}" is not a number of rounds. Pass 1 or more.`);

@@ -125,6 +125,7 @@ const plateau = (engine: EngineName): Promise<Row[]> =>
     },
   );
 
+/** Compares the growth of real members' directories with capacity.md, for each workload and with a size limit. */
 export async function main(engines?: string, calls = '150'): Promise<void> {
   if (!/^[1-9]\d*$/.test(calls)) throw new Error(`CALLS must be a positive integer, not "${calls}".`);
   const errorOf = ({ predicted, measured }: Row): number => predicted / measured - 1;

@@ -53,7 +53,10 @@ async function compare(name: string, direct: Client, proxied: Client, calls: num
   await Promise.all([direct.close(), proxied.close()]);
 }
 
-/** Compares direct and proxied calls. The exit code is 1 if the proxy adds more than 2 ms to a median. */
+/**
+ * Compares direct and proxied calls from the official client to an echo server, over stdio and HTTP, without a swarm.
+ * The exit code is 1 if the proxy adds more than 2 ms to a median.
+ */
 export async function main(calls = '1000'): Promise<void> {
   console.log('| server | bytes each way | direct, ms | proxied, ms | added, ms | direct p99 | proxied p99 |');
   console.log(`${'| --- '.repeat(7)}|`);

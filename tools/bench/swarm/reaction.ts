@@ -156,7 +156,10 @@ const PARTS = new Map(
   }),
 );
 
-/** Measures the parts in a comma-separated list, each on a new swarm with the default timeouts. */
+/**
+ * Measures the parts in a comma-separated list, each on a new swarm with the default timeouts. The targets are for an
+ * idle machine. The tests check that each reaction happens, but not how fast.
+ */
 export async function main(names = [...PARTS.keys()].join()): Promise<void> {
   const parts = names.split(',').map((name) => {
     const part = PARTS.get(name);

@@ -82,7 +82,10 @@ async function measure(swarm: Swarm, connectClient: ConnectClient): Promise<obje
   return rows;
 }
 
-/** Measures the rate of reads and the share that is not ordered, with all four members and with one of them dead. */
+/**
+ * Measures the rate of reads and the share that is not ordered, with all four members and with one of them dead. The
+ * callers share four signing clients over NATS. Every tenth call writes a key that is never read.
+ */
 export async function main(engines?: string): Promise<void> {
   for (const engine of enginesOf(engines)) {
     console.log(engine);

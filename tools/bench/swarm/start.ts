@@ -39,7 +39,10 @@ async function printMemory(up: LocalUp): Promise<void> {
     console.log(`  ${name.padEnd(20)}${megabytes.toFixed(0).padStart(6)} MB`);
 }
 
-/** Measures the command of this repository, or of another built checkout. */
+/**
+ * Measures the command of this repository, or of another built checkout, in turns with Node.js alone. The first rounds
+ * fill the code cache. The memory is a sum of resident sizes, so it counts shared pages several times.
+ */
 export async function main(checkout = ROOT): Promise<void> {
   const cli = join(resolve(checkout), 'dist/apps/cli/main.cjs');
   const cwd = mkdtempSync(join(tmpdir(), 'concordat-start-'));

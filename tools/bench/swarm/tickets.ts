@@ -95,7 +95,10 @@ async function withSwarms(count: number, measure: (swarms: readonly Swarm[]) => 
   }
 }
 
-/** Measures the latency of a ticket relative to one decision, and how open tickets reduce a swarm's throughput. */
+/**
+ * Measures the latency of a ticket relative to one decision, and how open tickets reduce a swarm's throughput. Two
+ * scripted approvers vote on each ticket immediately. Two swarms run side by side, one of them with the open tickets.
+ */
 export async function main(): Promise<void> {
   const times = await withSwarms(1, (swarms) => Promise.all(swarms.map(askToGrant)));
   const rates = await withSwarms(2, async (swarms) => {

@@ -43,7 +43,11 @@ async function busy(days: number): Promise<void> {
   }
 }
 
-/** Checks the figures for tickets in capacity.md: with the defaults, and for an agent that makes 10,000 a day. */
+/**
+ * Checks the figures for tickets in capacity.md: with the defaults, and for an agent that makes 10,000 a day. The days
+ * are virtual, and run without consensus. A restricted agent repeats the README's payment, each request is a batch of
+ * its own, and every tenth payment needs a vote. Real members then open, restart and transfer the resulting state.
+ */
 export async function main(part = 'all', daysText = String(REMEMBER_DAYS)): Promise<void> {
   const days = Number(daysText);
   if (!PARTS.includes(part) || !Number.isInteger(days) || days < 1 || days > REMEMBER_DAYS)
