@@ -23,8 +23,8 @@ interface Peer {
 
 /**
  * Combines the requests for one member's attestations into few messages (Spec §14.7). That member responds when it has
- * executed a batch with any of the envelopes. The early requests of a busy member wait for that response, so it sends
- * about one message for each batch.
+ * executed a batch with one of the first four envelopes. The early requests of a busy member wait for that response, so
+ * it sends about one message for each batch.
  */
 export class AttestationGroups {
   private readonly peers = new Map<NodeId, Peer>();
