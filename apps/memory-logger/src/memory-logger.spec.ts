@@ -8,6 +8,7 @@ import { type BusHandler } from '@concordat/nats';
 import { createEpochTable, digest, nodeId, toHex, utf8Bytes } from '@concordat/protocol';
 import { AuditLogFiles, StorageFailure } from '@concordat/storage';
 import { until } from '@concordat/until';
+import { TicketFeed } from './feeds/ticket-feed';
 import { savePosition } from './log/decision-position';
 import { createLoggerMetrics } from './metrics';
 import { MemoryLogger, type MemoryLoggerOptions } from './memory-logger';
@@ -216,4 +217,26 @@ it('the audit logger asks the members for evidence that was published while the 
   await memoryLogger.stop();
   await files.close();
   expect([...asked].filter((subject) => subject.includes('.api.evidence'))).not.toEqual([]);
+});
+
+it.each([
+  ['fetches a backlog of tickets without a pause', { isBehind: true, withinMs: 0 }],
+  ['follows 20 MiB of writes a second, which take ten pages', { isBehind: false, withinMs: 1_000 }],
+])('the audit logger %s', async (_, { isBehind, withinMs }) => {
+  const { files, memoryLogger } = await begun(1);
+  const pages = new Map<TicketFeed, number>();
+  const spies = [
+    jest.spyOn(TicketFeed.prototype, 'isBehind', 'get').mockReturnValue(isBehind),
+    jest.spyOn(TicketFeed.prototype, 'pull').mockImplementation(function (this: TicketFeed) {
+      pages.set(this, Math.min(10, (pages.get(this) ?? 0) + 1));
+      return Promise.resolve(pages.get(this)! < 10);
+    }),
+  ];
+  await memoryLogger.start();
+  await jest.advanceTimersByTimeAsync(withinMs);
+  const [ofTickets] = pages.values();
+  await memoryLogger.stop();
+  for (const spy of spies) spy.mockRestore();
+  await files.close();
+  expect(ofTickets).toBe(10);
 });

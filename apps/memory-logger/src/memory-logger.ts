@@ -44,7 +44,8 @@ export interface MemoryLoggerOptions {
 const SCHEDULES = {
   // A decision wakes these three tasks. They poll in case a notice was lost, or a member withheld data.
   decisions: { periodMs: 1_000, periodMaxMs: 5_000, restMs: 500 },
-  tickets: { periodMs: 1_000, periodMaxMs: 30_000, restMs: 500 },
+  // A page covers at most 2 MiB of all writes, so this pause limits the write rate that the feed can follow.
+  tickets: { periodMs: 1_000, periodMaxMs: 30_000, restMs: 100 },
   changes: { periodMs: 5_000, periodMaxMs: 30_000, restMs: 500 },
   epochs: { periodMs: 30_000 },
   heads: { periodMs: 10_000 },
@@ -300,7 +301,7 @@ export class MemoryLogger implements LoggerPort {
     });
     this.repeat(of, async () => {
       const hasMoved = await feed.pull();
-      if (hasMoved) this.wake(of);
+      if (hasMoved) this.wake(of, feed.isBehind);
       return hasMoved;
     });
     return feed;
