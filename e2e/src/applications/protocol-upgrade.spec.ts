@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { SwarmClient } from '@concordat/client';
+import { until } from '@concordat/until';
 import { concordat } from '../testing/command-line';
 import { Swarm } from '../testing/swarm';
 import { connectTo, TASK_BOARD } from './app-swarm';
@@ -34,7 +35,12 @@ describe('a swarm of protocol 3', () => {
       await swarm.decideEverywhere('catch up');
     }
     expect(await deploy()).toMatchObject({ version: 1 });
-    expect(await swarm.member(1).post('/api/v1/apps/call', post)).toMatchObject({ body: { output: { id: 1 } } });
+    // A member that has stalled for a second refuses the call until the next heartbeats arrive.
+    const posted = await until('a quorum', async () => {
+      const { body } = await swarm.member(1).post('/api/v1/apps/call', post);
+      return (body['error'] as { code: string } | undefined)?.code === 'NO_QUORUM' ? undefined : body;
+    });
+    expect(posted).toMatchObject({ output: { id: 1 } });
     expect(await operator.app('board').call('claim', { id: 1 })).toMatchObject({ state: 'claimed' });
   });
 });
