@@ -9,6 +9,7 @@ import { until } from '@concordat/until';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { createHttpApp } from '../testing/http-app-of';
 import { FakeMember } from '../testing/fake-member';
+import { stateEnvelope } from '../testing/state-calls';
 import { type Frame, Watcher } from '../testing/watcher';
 import { serveLive } from './serve-live';
 
@@ -264,10 +265,20 @@ describe("a member's WebSocket API", () => {
       return answer();
     }
 
+    /** The fake member's clock stands still, so the member would wait forever for an unknown envelope. */
+    async function executedEnvelope(): Promise<string> {
+      const { id, body } = stateEnvelope(member, [{ op: 'put', key: 'a', value: 'v' }]);
+      expect(await call(await watch(), 'submit_state', body)).toMatchObject({ type: 'answer' });
+      return id;
+    }
+
     it.each(ALL_OPERATIONS.filter(({ topic }) => topic === 'Shared state'))(
       "check the caller's role, and respond in the same format as the HTTP API (operation: $name)",
       async ({ name, role, example, answer, errors }) => {
-        const fields = example ?? (name.startsWith('submit') ? { envelope: 'AAAA' } : {});
+        const fields =
+          name === 'attest_results'
+            ? { envelopes: [await executedEnvelope()] }
+            : (example ?? (name.startsWith('submit') ? { envelope: 'AAAA' } : {}));
         const ofReader = await call(await watch('/ws/a', READER), name, fields);
         expect(ofReader?.['code'] === 'FORBIDDEN').toBe(role !== 'reader');
         const { type, operation, request_id: _, ...rest } = { ...(await call(await watch(), name, fields)) };
