@@ -10,15 +10,15 @@ jest.mock('@concordat/consensus', (): object => {
   return { ...actual, createReplica: (options: ReplicaOptions) => defect(options, actual.createReplica) };
 });
 
-/** Wraps an engine so that its events and effects are filtered. */
+/** Replaces an engine's `step` with one that filters its events and effects. */
 function tampered(
   engine: Replica,
   hears: (event: ReplicaEvent) => boolean,
   wants: (effect: Effect) => boolean,
 ): Replica {
-  const around = Object.create(engine) as Replica;
-  around.step = (event) => (hears(event) ? engine.step(event).filter(wants) : []);
-  return around;
+  const step = engine.step.bind(engine);
+  engine.step = (event) => (hears(event) ? step(event).filter(wants) : []);
+  return engine;
 }
 
 /** Returns a committee that accepts any two members as a quorum. */
@@ -32,8 +32,13 @@ const rulesBroken = (): Set<string> =>
   new Set(sweepTwins(1).failures.flatMap(({ violations }) => violations.map(({ rule }) => rule)));
 
 describe('Twins testing (one member runs as two copies)', () => {
-  it('finds no invariant violation in the unmodified consensus engine', () => {
-    defect = (options, make) => make(options);
+  it('finds no invariant violation in an engine whose filters let everything pass', () => {
+    defect = (options, make) =>
+      tampered(
+        make(options),
+        () => true,
+        () => true,
+      );
     expect([...rulesBroken()]).toEqual([]);
   });
 
@@ -67,14 +72,14 @@ describe('Twins testing (one member runs as two copies)', () => {
   it('detects an engine that accuses an honest member', () => {
     defect = (options, make) => {
       const engine = make(options);
-      const around = Object.create(engine) as Replica;
-      around.step = (event) =>
-        engine.step(event).map((effect) => {
+      const step = engine.step.bind(engine);
+      engine.step = (event) =>
+        step(event).map((effect) => {
           if (effect.kind !== 'accuse') return effect;
           const accused = ((effect.evidence.accused + 1) % 4) as MemberIndex;
           return { ...effect, evidence: { ...effect.evidence, accused } };
         });
-      return around;
+      return engine;
     };
     expect([...rulesBroken()]).toContain('framing');
   });
