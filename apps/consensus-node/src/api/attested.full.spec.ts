@@ -10,6 +10,7 @@ import {
   isFailure,
   withoutUnsignedMessage,
 } from '@concordat/shared-state';
+import { until } from '@concordat/until';
 import { ATTEST_WAIT_MS } from '../state/attestation-groups';
 import { OPERATOR } from '../testing/fake-member';
 import { refused, type StateAnswer, StateCalls, stateEnvelope } from '../testing/state-calls';
@@ -163,7 +164,14 @@ describe('a long-polling watch on a key prefix', () => {
   it('returns an empty response early if writes outside the prefix are about to push its start revision out of the history', async () => {
     await setLimit(10_000);
     const { answer } = await calls.waiting('state/watch?prefix=b&after=1&wait_ms=5000&attest=true');
-    for (let count = 0; count < 5; count++) await submit({ ...PUT, value: 'x'.repeat(3000) });
+    const waits = jest.spyOn(calls.member.shared, 'until');
+    const waitCount = () => waits.mock.calls.filter(([, waitMs]) => waitMs === 5000).length;
+    let hasAnswered = false;
+    void answer.then(() => (hasAnswered = true));
+    for (let count = 0; count < 5; count++) {
+      await submit({ ...PUT, value: 'x'.repeat(3000) });
+      await until('the watch to scan the write', () => hasAnswered || waitCount() > count);
+    }
     calls.pass(5000);
     expect(await answer).toMatchObject({ status: 200, body: { revision: 3, changes: [] } });
   });
@@ -235,10 +243,10 @@ describe("a member's signatures on the results of several requests", () => {
 
   it('wait only for the first four envelopes, and then include the later ones', async () => {
     const { id, body } = stateEnvelope(calls.member, [PUT]);
-    const until = jest.spyOn(calls.member.shared, 'until');
+    const waits = jest.spyOn(calls.member.shared, 'until');
     const answer = calls.ask('state/attest/results', { envelopes: [...Array<string>(4).fill(UNKNOWN), id] });
     await calls.ask('state/submit', body);
-    expect(until.mock.calls.find(([, waitMs]) => waitMs === ATTEST_WAIT_MS)?.[0]()).toBe(false);
+    expect(waits.mock.calls.find(([, waitMs]) => waitMs === ATTEST_WAIT_MS)?.[0]()).toBe(false);
     calls.pass(ATTEST_WAIT_MS);
     expect((await answer).body).toEqual({ signatures: [null, null, null, null, await signatureOf(id)] });
   });
