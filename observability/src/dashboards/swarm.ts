@@ -154,11 +154,11 @@ const decisions = [
   lines({
     title: 'View changes by reason',
     description:
-      'The highest count among the members. Timeout: the leader did not get a decision in time. Joined: other members requested the next view. Contradictory: the leader signed contradictory messages.',
+      'The highest count among the members. Timeout: the leader did not get a decision in time. Joined: other members requested the next view. Contradictory: the leader signed contradictory messages. Term: a planned change.',
     unit: Count,
     queries: [
       { expr: `increase(consensus_views_left_total{${MEMBERS}}[5m])`, legend: '{{reason}}' },
-      { expr: `increase(byzantine_view_changes{${MEMBERS}}[5m])`, legend: 'all' },
+      { expr: `increase(byzantine_view_changes{${MEMBERS}}[5m])`, legend: 'all unplanned' },
     ],
   }),
   lines({

@@ -62,13 +62,6 @@ export const VIEWS = [
     ],
   },
   {
-    name: 'gives-up-under-load',
-    section: '3',
-    rule: 'A leader steps down for a member that left the view alone, but only while no request is waiting.',
-    patches: [patch('node/member/hand-on', 'poolEnvelopes === 0', 'poolEnvelopes >= 0')],
-    killers: [test('node/member/hand-on')],
-  },
-  {
     name: 'lowest-view-wins',
     section: '3',
     rule: 'If a slot has two prepared certificates, the new view uses the one from the higher view.',

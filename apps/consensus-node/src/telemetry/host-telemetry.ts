@@ -56,6 +56,7 @@ export class HostTelemetry {
   failedViews: FailedViews;
   private readonly epochStopwatch: EpochStopwatch;
   private readonly enteredLog: SparseLog;
+  private readonly termLog: SparseLog;
   private readonly leftLog: SparseLog;
 
   constructor(private readonly options: HostTelemetryOptions) {
@@ -66,18 +67,22 @@ export class HostTelemetry {
     this.failedViews = new FailedViews(baseSequence);
     this.epochStopwatch = new EpochStopwatch(metrics.epochChangeSeconds, monotonicMs);
     this.enteredLog = new SparseLog((fields) => logger.info(fields, 'entered view'), intervalMs, monotonicMs);
+    this.termLog = new SparseLog((fields) => logger.info(fields, 'left view'), intervalMs, monotonicMs);
     this.leftLog = new SparseLog((fields) => logger.warn(fields, 'left view'), intervalMs, monotonicMs);
   }
 
   /** Returns the callbacks for the events that no other part receives. */
   measurements(): Measurements {
     const { metrics, logger, committee } = this.options;
-    const { traffic, phases, leftLog } = this;
+    const { traffic, phases, leftLog, termLog } = this;
     return {
       viewLeft(view, reason) {
-        metrics.viewChanges.inc();
+        const fields = { view, leader: committee().member(committee().leaderOf(view))?.nodeId, reason };
         metrics.viewsLeft.inc(reason);
-        leftLog.line({ view, leader: committee().member(committee().leaderOf(view))?.nodeId, reason });
+        // The end of a term is planned, so it must not look like a failure to an alert (Spec §3.8).
+        if (reason === 'term') return termLog.line(fields);
+        metrics.viewChanges.inc();
+        leftLog.line(fields);
       },
       overflowed(lane) {
         traffic.overflows[lane]++;

@@ -17,7 +17,7 @@ import { type MemberDisk } from '../disk/member-disk';
 import { buildDisk } from '../member/build-disk';
 import { buildSweeper } from '../member/build-sweeper';
 import { executionHalt, type ExecutionHalt, withoutInput } from '../member/execution-halt';
-import { canHandOn, Regroup } from '../member/hand-on';
+import { canHandOn } from '../member/hand-on';
 import { type SnapshotBase } from '../member/initial-state';
 import { MEMBER_OPTIONS, type MemberOptions } from '../member/member-options';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
@@ -78,7 +78,6 @@ export class ConsensusMember implements MemberPort {
   private stopping: Promise<void> | undefined;
   private readonly host: ReplicaPart['host'];
   private readonly clientSweeper: ClientSweeper;
-  private readonly regroup = new Regroup(this, () => systemClock.monotonicMs());
 
   constructor(
     @Inject(MEMBER_OPTIONS) private readonly options: MemberOptions,
@@ -286,7 +285,6 @@ export class ConsensusMember implements MemberPort {
     if (this.halt !== undefined) return;
     this.swarmKeys.look();
     this.control.look();
-    if (this.regroup.isDue()) this.host.giveUp(this.state().view);
     this.replica.replays.keep(systemClock.monotonicMs());
     this.ballots.look();
     this.shared.look();

@@ -52,17 +52,9 @@ interface Share {
 const OLDEST_SHARE = 4;
 /** The fraction of a batch in which the members' backlogs are served in turn, if they do not all fit. */
 const FAIR_SHARE = 1 / 2;
-/** The same fraction on average, if the oldest envelopes are so large that they fill every second batch. */
-export const FAIR_SHARE_MIN = FAIR_SHARE / 2;
 
 /** Identifies a backlog: that of a member, the overdue envelopes, or those from proposals that failed. */
 type Backlog = MemberIndex | 'overdue' | 'proposals';
-
-/** The envelopes from one member, oldest first. */
-interface Waiting {
-  readonly since: number;
-  readonly envelopes: Envelope[];
-}
 
 /**
  * The envelopes that this member has accepted and not yet executed, in order of arrival. Both engines fill their
@@ -80,8 +72,6 @@ export class Pool {
   /** The envelopes for which another member has waited a long time. They form a backlog of their own. */
   private readonly overdue = new Map<Digest, Entry>();
   private readonly shares = new Map<MemberIndex, Share>();
-  /** For each member, the number of entries that list it in `alsoFrom`. */
-  private readonly duplicates = new Map<MemberIndex, number>();
   private readonly fairOrder = new FairOrder<Backlog>();
   private heldBytes = 0;
   private unproposedRequests = 0;
@@ -129,7 +119,7 @@ export class Pool {
     const known = this.entries.get(envelope.id);
     if (known !== undefined) {
       // Otherwise a faulty member could put an honest member's envelope behind its own backlog, by relaying it first.
-      if (known.origin !== origin) this.addOrigin(known, origin);
+      if (known.origin !== origin) (known.alsoFrom ??= new Set()).add(origin);
       return reject('redundant', 'the envelope is already in the pool');
     }
     const { envelopesMax, bytesMax, members } = this.limits;
@@ -184,26 +174,6 @@ export class Pool {
   /** Returns all envelopes, oldest first, each with the member from which it came. */
   all(): { readonly envelope: Authentic; readonly origin: MemberIndex | undefined }[] {
     return [...this.entries.values()].map(({ envelope, origin }) => ({ envelope: envelope as Authentic, origin }));
-  }
-
-  /** Returns true if the pool has an envelope that came from this member. */
-  holdsFrom(member: MemberIndex): boolean {
-    return (this.shares.get(member)?.envelopes ?? 0) + (this.duplicates.get(member) ?? 0) > 0;
-  }
-
-  /** Returns all envelopes, grouped by the members from which they came. */
-  byOrigin(): Map<MemberIndex | undefined, Waiting> {
-    const groups = new Map<MemberIndex | undefined, Waiting>();
-    const add = (origin: MemberIndex | undefined, { envelope, addedAt = this.startedAt }: Entry): void => {
-      const group = groups.get(origin);
-      if (group === undefined) groups.set(origin, { since: addedAt ?? Infinity, envelopes: [envelope] });
-      else group.envelopes.push(envelope);
-    };
-    for (const entry of this.entries.values()) {
-      add(entry.origin, entry);
-      entry.alsoFrom?.forEach((member) => add(member, entry));
-    }
-    return groups;
   }
 
   /** Returns the sequence at which the envelope is proposed, or undefined if it is not proposed or not in the pool. */
@@ -330,7 +300,6 @@ export class Pool {
     this.entries.delete(id);
     this.common.delete(id);
     this.dequeue(entry);
-    entry.alsoFrom?.forEach((member) => this.duplicates.set(member, (this.duplicates.get(member) ?? 1) - 1));
     this.heldBytes -= entry.envelope.bytes.length;
     const share = entry.origin === undefined ? undefined : this.shares.get(entry.origin);
     if (share === undefined) return;
@@ -353,12 +322,6 @@ export class Pool {
       entry.alsoFrom?.forEach((member) => add(member, entry));
     }
     return backlogs;
-  }
-
-  private addOrigin(entry: Entry, member: MemberIndex): void {
-    entry.alsoFrom ??= new Set();
-    if (!entry.alsoFrom.has(member)) this.duplicates.set(member, (this.duplicates.get(member) ?? 0) + 1);
-    entry.alsoFrom.add(member);
   }
 
   private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {

@@ -168,9 +168,10 @@ type FreeKind =
 
 /**
  * The reason why a member leaves a view. The value `asked` means that an authorized party, or the member's own process,
- * requested a new leader (see the `giveUp` event).
+ * requested a new leader (see the `giveUp` event). The value `term` marks a planned change (Spec §3.8).
  */
-export type LeavingReason = 'timeout' | 'joined' | 'contradictory-new-view' | 'torn-log' | 'asked' | 'slow-leader';
+export type LeavingReason =
+  'timeout' | 'joined' | 'contradictory-new-view' | 'torn-log' | 'asked' | 'slow-leader' | 'term';
 
 /** A destination: the index of a member in this epoch, or a node id. */
 export type Address = MemberIndex | NodeId;

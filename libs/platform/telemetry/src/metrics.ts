@@ -60,6 +60,7 @@ export const VIEW_END_REASONS = [
   'torn-log',
   'asked',
   'slow-leader',
+  'term',
 ] as const;
 export type ViewEndReason = (typeof VIEW_END_REASONS)[number];
 
@@ -129,7 +130,10 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       'Sequences that this member knows to be decided on the fast path, which needs a PREPARE vote from every voting member.',
     ),
     detections: closed('byzantine_detections', 'Proofs of misbehaviour found, by kind.', 'kind', detectionKinds),
-    viewChanges: counter('byzantine_view_changes', 'View changes that this member has started or joined.'),
+    viewChanges: counter(
+      'byzantine_view_changes',
+      "View changes that this member has started or joined, except at the end of a leader's term.",
+    ),
     viewsLeft: closed<ViewEndReason>(
       'consensus_views_left_total',
       'View changes that this member has started or joined, by reason.',

@@ -48,7 +48,7 @@ export function createComponents(options: ReplicaOptions, engineOf: EngineFactor
     if (installer.install(certificate, state)) catchUp.onInstalled(certificate.sequence);
   });
   const catchUp = new CatchUp(context, engine.help, checkpoints, reconfiguration, snapshots, snapshotFetch);
-  const relay = new Relay(context, engine.leaderWatch);
+  const relay = new Relay(context, engine.leaderPace);
   const admission = new Admission(context, executor, catchUp, relay);
   return {
     context,

@@ -90,13 +90,10 @@ export interface Connectivity {
   isReachable(member: MemberIndex, graceMs?: number): boolean;
 }
 
-/** The part of an engine that measures a permanent leader by the requests that members send to it (Spec §3.8). */
+/** The part of an engine that measures a permanent leader by this member's own requests (Spec §3.8). */
 export interface LeaderWatch {
-  /** True if this member finds the leader too slow. The others then need its requests, to measure the leader too. */
-  complains(): boolean;
-  /** Called when this member has sent envelopes that it admitted to the leader. */
-  onRelayed(envelopes: readonly Envelope[]): void;
-  onStatus(message: Verified<Status>): void;
+  /** Called when this member has sent envelopes that it admitted to the leader, or has admitted them as the leader. */
+  onSent(envelopes: readonly Envelope[]): void;
 }
 
 /**
@@ -105,7 +102,7 @@ export interface LeaderWatch {
  */
 export interface Engine extends Decisions {
   readonly help: EngineCatchUp;
-  readonly leaderWatch?: LeaderWatch;
+  readonly leaderPace?: LeaderWatch;
   /**
    * An upper bound on the sequences at which this member has voted for a batch, in any view and also before a restart
    * (Spec §14.11). It need not cover votes for the null batch, or votes up to the stable checkpoint.

@@ -48,7 +48,6 @@ export function routeMessage(components: Components, message: Verified): void {
       break;
     case 'status':
       catchUp.onStatus(message);
-      if (!isOwn) engine.leaderWatch?.onStatus(message);
       break;
     case 'fetch':
       catchUp.onFetch(message);

@@ -63,6 +63,7 @@ export class Relay {
   add(envelope: Envelope): void {
     const { relaysToLeaderOnly, context } = this;
     this.sample ??= { id: envelope.id, addedAt: context.at };
+    if (context.leads) this.leaderWatch?.onSent([envelope]);
     if (relaysToLeaderOnly) context.pool.setCommon(envelope.id, false);
     if (relaysToLeaderOnly && context.leads) this.markLeaderOnly(envelope);
     else this.unrelayed.set(envelope.id, envelope);
@@ -117,7 +118,7 @@ export class Relay {
 
   /**
    * Runs after every event. When the view or the epoch is ending, broadcasts all envelopes that only the leader has
-   * received, because the next leader lacks them. Does the same when this member starts to complain.
+   * received, because the next leader lacks them.
    */
   update(): void {
     const { pool, view } = this.context;
@@ -129,7 +130,6 @@ export class Relay {
   }
 
   private get relaysToLeaderOnly(): boolean {
-    if (this.leaderWatch?.complains() === true) return false;
     return this.asksLeaderFirst && this.context.active && this.context.boundary === 0;
   }
 
@@ -166,6 +166,7 @@ export class Relay {
     const envelopes = [...this.unrelayed.values()];
     this.unrelayed.clear();
     this.relayedAt = at;
+    this.leaderWatch?.onSent(envelopes);
     if (this.relaysToLeaderOnly && !leads) {
       this.send(envelopes, leader);
       for (const envelope of envelopes) this.markLeaderOnly(envelope);
@@ -204,6 +205,5 @@ export class Relay {
       bytes += size;
     }
     emit();
-    this.leaderWatch?.onRelayed(all);
   }
 }

@@ -112,9 +112,9 @@ const rows: Row[] = [
     effects: ['persist batch', 'prepare 0/8 A'],
   },
   {
-    name: 'rejects a proposal for a future view',
+    name: 'does not vote for a proposal for a future view',
     run: (m) => m.prePrepare('A', { view: 4 }),
-    effects: ['reject future_view'],
+    effects: [],
   },
   {
     name: 'rejects a new proposal whose timestamp is far from the local clock',

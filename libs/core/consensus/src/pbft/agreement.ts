@@ -19,6 +19,7 @@ import {
 } from '@concordat/protocol';
 import { isExecuted } from '../ledger';
 import type { Context } from '../member/context';
+import { EarlyProposals } from './early-proposals';
 import type { FastPath } from './fast-path';
 import type { OwnVotes } from './own-votes';
 import type { Proposer } from './proposer';
@@ -30,13 +31,17 @@ import type { Slots } from './slots';
  * COMMITs, and decides slots. Also resets the slots when a new view starts.
  */
 export class Agreement {
+  private readonly early: EarlyProposals;
+
   constructor(
     private readonly context: Context,
     private readonly slots: Slots,
     private readonly proposer: Proposer,
     private readonly ownVotes: OwnVotes,
     private readonly fastPath: FastPath,
-  ) {}
+  ) {
+    this.early = new EarlyProposals(context.config.pipelineDepth);
+  }
 
   /**
    * Filters a PRE-PREPARE, PREPARE or COMMIT before its signature is verified. Returns a rejection if the message
@@ -78,6 +83,7 @@ export class Agreement {
   onPrePrepare(message: Verified<PrePrepare>): void {
     const { context } = this;
     const refusal = this.refusePrePrepare(message);
+    if (refusal?.code === 'future_view' && this.early.keep(message)) return;
     if (refusal !== undefined) {
       context.reject(message.sender, refusal);
       return;
@@ -229,6 +235,7 @@ export class Agreement {
       this.noteProposed(slot);
       this.advance(slot);
     }
+    for (const proposal of this.early.take(context.view)) this.onPrePrepare(proposal);
   }
 
   /** Restores the prepared certificates after a restart, and this member's own proposals in the current view. */

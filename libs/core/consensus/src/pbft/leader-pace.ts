@@ -1,114 +1,102 @@
-import type { Envelope, View } from '@concordat/protocol';
+import type { Digest, Envelope, Prepare, PrePrepare, Sequence, Verified } from '@concordat/protocol';
+import { isExecuted } from '../ledger';
 import type { Context } from '../member/context';
-import type { Connectivity } from '../member/engine';
-import { Lateness } from '../member/lateness';
-import type { Complaints } from './complaints';
-import type { Expectation } from './expectation';
-import type { OwedEnvelopes } from './owed-envelopes';
-import type { VoteTimes } from './vote-times';
+import type { LeaderWatch } from '../member/engine';
+import type { Slot } from './slot';
 
-/** On the slow path, a batch takes a proposal and two rounds of votes. */
-const ROUNDS_PER_BATCH = 3;
-/** The additional time for each batch, as a fraction of the configured progress timeout. */
-const MARGIN_SHARE = 1 / 100;
-/** The fraction of all time that a leader may lose, for example to garbage collections. */
-const FORGIVEN_SHARE = 1 / 10;
-/** One delay counts for at most this fraction of the limit. The progress timer handles a leader that stops. */
-const ONE_DELAY_SHARE = 1 / 2;
-/** The tolerance returns to normal after this time without a replaced leader. */
-const BACKOFF_MS = 3_600_000;
-const TOLERANCE_MAX = 16;
+/** A request travels to the leader, may wait for the batch in flight, and then needs the votes for its own batch. */
+const ROUNDS_PER_REQUEST = 3;
+/**
+ * The leader has the same work as this member, so only idle time counts. A leader could cause that work itself, so at
+ * least this fraction of all time counts.
+ */
+const COUNTED_SHARE_MIN = 1 / 4;
+/** The lateness stops growing at this many progress timeouts, so that a leader can make up for a slow start. */
+const TIMEOUTS_OF_LATENESS_MAX = 2;
+/** The weight of the newest sample in the moving average of the time for a vote. */
+const SMOOTHING = 1 / 8;
 
 /**
- * Compares the leader with an honest one, and complains once it is a whole progress timeout behind (Spec §3.8, ADR 55).
- * The progress timer alone accepts a leader that orders one request just before each timeout.
+ * Adds up the time that this member's own requests lose under the current leader (Spec §3.8, ADR 55). The reference
+ * contains no time that a leader can prolong by delaying messages.
  */
-export class LeaderPace {
-  private view: View | undefined;
-  private expectation: Expectation | undefined;
-  private lateness = new Lateness(FORGIVEN_SHARE);
-  /** The time lost to batches that overtook the envelopes. Fast batches do not make up for an unfair order. */
-  private unfairness = new Lateness(FORGIVEN_SHARE);
-  /** The readings of both clocks when the leader was last measured. */
-  private measured = { at: 0, idleMs: 0 };
-  /** The time that an honest leader needs for the batches since then. Undefined if none was executed. */
-  private neededMs: number | undefined;
-  private replaced = { at: 0, leaders: 0 };
+export class LeaderPace implements LeaderWatch {
+  /** The envelopes that this member has admitted and sent to a leader, oldest first. */
+  private readonly waiting = new Set<Digest>();
+  private latenessMs = 0;
+  /** The readings of both clocks at the last update of the lateness. */
+  private readonly measured = { at: 0, idleMs: 0 };
+  private voteMs = 0;
+  /** The proposal of this member whose votes are being timed. */
+  private timed: { readonly sequence: Sequence; readonly sentAt: number } | undefined;
 
-  constructor(
-    private readonly context: Context,
-    private readonly complaints: Complaints,
-    private readonly owed: OwedEnvelopes,
-    private readonly voteTimes: VoteTimes,
-  ) {}
+  constructor(private readonly context: Context) {}
 
-  /** Counts an executed batch, whose proposal arrived at `receivedAt`. */
-  onExecuted(envelopes: readonly Envelope[], receivedAt = this.context.at): void {
-    if (this.expectation === undefined) return;
-    const { config, leader, timeouts } = this.context;
-    const { roundMs, ownVoteMs } = this.voteTimes;
-    const distanceMs = timeouts.distanceMs(leader);
-    const batchMs = ROUNDS_PER_BATCH * roundMs + distanceMs + MARGIN_SHARE * config.phaseTimeoutMs;
-    // A pipeline overlaps the delays of the network, but not the work. It need only be half full.
-    const pipelinedMs = Math.min(batchMs, ROUNDS_PER_BATCH * ownVoteMs + (2 * batchMs) / config.pipelineDepth);
-    const neededMs = this.expectation.onBatch(envelopes, receivedAt - roundMs - distanceMs, batchMs, pipelinedMs);
-    this.neededMs = (this.neededMs ?? 0) + neededMs * this.tolerance;
+  /** True if the requests have lost a whole progress timeout. */
+  get isSlow(): boolean {
+    return this.latenessMs >= this.context.timeouts.progressMs;
   }
 
-  /** Runs after every event. */
-  update(touch: Connectivity): void {
-    const { view, active, leads, boundary } = this.context;
-    if (view !== this.view) this.enter(view);
-    const applies = active && !leads && boundary === 0;
-    if (applies && this.expectation !== undefined && this.neededMs !== undefined)
-      this.measure(this.expectation, this.neededMs, touch);
-    this.neededMs = undefined;
-    if (!applies || this.expectation?.isMet() === true) this.expectation = undefined;
-    if (applies && this.expectation === undefined) this.expect();
+  onSent(envelopes: readonly Envelope[]): void {
+    this.addWait();
+    for (const { id } of envelopes) this.waiting.add(id);
   }
 
-  /** Call this when this member leaves a view because of complaints. */
-  onReplaced(): void {
-    this.replaced = { at: this.context.at, leaders: this.slowLeaders + 1 };
+  /** Call this when this member's own proposal is durable, so that a slow disk does not lengthen the reference. */
+  onOwnProposal({ sequence }: Verified<PrePrepare>): void {
+    const { at, ledger } = this.context;
+    if ((this.timed?.sequence ?? 0) <= ledger.executed) this.timed = { sequence, sentAt: at };
   }
 
-  /**
-   * Of f + 1 leaders in a row, one is honest. If all of them were too slow, the members expect too much, for example on
-   * a network that loses messages.
-   */
-  private get tolerance(): number {
-    return Math.min(TOLERANCE_MAX, 2 ** Math.floor(this.slowLeaders / (this.context.committee.f + 1)));
+  /** Times a backup's own vote, or the leader's wait for f + 1 votes. Call this after the slot has recorded the vote. */
+  onPrepare({ sender, view, sequence, digest }: Verified<Prepare>, slot: Slot | undefined): void {
+    const { self, committee } = this.context;
+    if (slot?.votedAt === undefined || view !== this.context.view) return;
+    if (sender === self) this.addVote(slot.votedAt);
+    if (sequence !== this.timed?.sequence) return;
+    if (!committee.hasHonest(slot.preparesFor(view, digest).map((vote) => vote.sender))) return;
+    this.addVote(this.timed.sentAt);
+    this.timed = undefined;
   }
 
-  private get slowLeaders(): number {
-    return this.context.at - this.replaced.at < BACKOFF_MS ? this.replaced.leaders : 0;
+  /** Allows the leader the time for one request, multiplied by the fraction of the waiting envelopes that it served. */
+  onExecuted(envelopes: readonly Envelope[]): void {
+    const before = this.waiting.size;
+    if (before === 0) return;
+    this.addWait();
+    for (const { id } of envelopes) this.waiting.delete(id);
+    const requestMs = ROUNDS_PER_REQUEST * (this.context.timeouts.roundTripMs() + this.voteMs);
+    this.latenessMs = Math.max(0, this.latenessMs - requestMs * (1 - this.waiting.size / before));
   }
 
-  private enter(view: View): void {
-    this.view = view;
-    this.expectation = undefined;
-    this.lateness = new Lateness(FORGIVEN_SHARE);
-    this.unfairness = new Lateness(FORGIVEN_SHARE);
-    this.complaints.clear();
+  /** Runs after every event. Drops the oldest envelopes if they no longer wait, as after a state transfer. */
+  update(): void {
+    const { pool, ledger } = this.context;
+    for (const id of this.waiting) {
+      const envelope = pool.get(id);
+      if (envelope !== undefined && !isExecuted(ledger, envelope)) return this.addWait();
+      this.waiting.delete(id);
+    }
   }
 
-  private expect(): void {
-    const { context } = this;
-    if (context.pool.size === 0) return;
-    this.expectation = this.owed.select();
-    if (this.expectation !== undefined) this.measured = { at: context.at, idleMs: context.idleMs };
+  /** Forgets the lateness, because it is not that of the current leader. */
+  reset(): void {
+    this.latenessMs = 0;
+    this.timed = undefined;
   }
 
-  private measure({ isExceeded }: Expectation, neededMs: number, touch: Connectivity): void {
-    const { at, idleMs, timeouts } = this.context;
-    // The leader has the same work as this member, so only idle time counts. However, a leader must not excuse its
-    // delay with work that it causes by ordering other batches first.
-    const delayMs = (isExceeded ? at - this.measured.at : idleMs - this.measured.idleMs) - neededMs;
-    this.measured = { at, idleMs };
-    if (delayMs > 0 && touch.isOutOfTouch) return;
-    const limitMs = timeouts.progressMs * this.tolerance;
-    this.lateness.add(Math.min(delayMs, ONE_DELAY_SHARE * limitMs), at, limitMs);
-    if (isExceeded && delayMs > 0) this.unfairness.add(Math.min(delayMs, ONE_DELAY_SHARE * limitMs), at, limitMs);
-    if (Math.max(this.lateness.msAt(at), this.unfairness.msAt(at)) >= limitMs) this.complaints.complain();
+  private addVote(startedAt: number): void {
+    this.voteMs += SMOOTHING * (this.context.at - startedAt - this.voteMs);
+  }
+
+  private addWait(): void {
+    const { measured, context } = this;
+    const { at, idleMs } = context;
+    if (at < measured.at) return;
+    const waitedMs = Math.max(idleMs - measured.idleMs, COUNTED_SHARE_MIN * (at - measured.at));
+    measured.at = at;
+    measured.idleMs = idleMs;
+    if (this.waiting.size === 0) return;
+    this.latenessMs = Math.min(this.latenessMs + waitedMs, TIMEOUTS_OF_LATENESS_MAX * context.timeouts.progressMs);
   }
 }

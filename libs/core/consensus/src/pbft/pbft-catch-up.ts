@@ -19,7 +19,6 @@ import {
 import { Resends } from '../member/transfer/answer-bounds';
 import type { Context } from '../member/context';
 import type { EngineCatchUp, MissingData, TakeBytes } from '../member/engine';
-import type { Complaints } from './complaints';
 import type { OwnVotes } from './own-votes';
 import { type Slot } from './slot';
 import type { Slots } from './slots';
@@ -37,7 +36,6 @@ export class PbftCatchUp implements EngineCatchUp {
     private readonly slots: Slots,
     private readonly viewChanges: ViewChanges,
     private readonly ownVotes: OwnVotes,
-    private readonly complaints: Complaints,
   ) {}
 
   openSlots(): SlotStatus[] {
@@ -45,10 +43,7 @@ export class PbftCatchUp implements EngineCatchUp {
   }
 
   viewChangesHeld(): ViewChangeHeld[] {
-    const held = this.viewChanges
-      .heldFrom((this.context.view + 1) as View)
-      .map(({ sender, view }) => ({ sender, view }));
-    return [...held, ...this.complaints.own].sort((a, b) => a.sender - b.sender);
+    return this.viewChanges.heldFrom((this.context.view + 1) as View).map(({ sender, view }) => ({ sender, view }));
   }
 
   get isBusy(): boolean {

@@ -15,21 +15,19 @@ import type {
 } from '@concordat/protocol';
 import type { Checkpoints } from '../member/checkpoints';
 import type { Context } from '../member/context';
-import type { Decided, Engine, LeaderWatch, Report, Connectivity } from '../member/engine';
+import type { Decided, Engine, Report, Connectivity } from '../member/engine';
 import type { DurableRecord, EnvelopeProgress, Recovered, TimerId } from '../replica';
 import { Agreement } from './agreement';
-import { Complaints } from './complaints';
 import { FastPath } from './fast-path';
 import { LeaderPace } from './leader-pace';
-import { OwedEnvelopes } from './owed-envelopes';
 import { PbftCatchUp } from './pbft-catch-up';
 import { OwnVotes } from './own-votes';
 import { Progress } from './progress';
 import { Proposer } from './proposer';
 import { phaseOf, progressOf } from './reports';
 import { Slots } from './slots';
+import { Terms } from './terms';
 import { ViewChanges } from './view-changes';
-import { VoteTimes } from './vote-times';
 
 /** The PBFT engine (Spec §3; Castro and Liskov, OSDI 1999). Dispatches each event to the component that handles it. */
 export class PbftEngine implements Engine {
@@ -40,16 +38,9 @@ export class PbftEngine implements Engine {
   private readonly agreement: Agreement;
   private readonly progress: Progress;
   private readonly viewChanges: ViewChanges;
-  private readonly complaints: Complaints;
-  private readonly owed: OwedEnvelopes;
-  private readonly voteTimes: VoteTimes;
-  private readonly leaderPace: LeaderPace;
+  private readonly terms: Terms;
+  readonly leaderPace: LeaderPace;
   readonly help: PbftCatchUp;
-  readonly leaderWatch: LeaderWatch = {
-    complains: () => this.complaints.has(this.context.self),
-    onRelayed: (envelopes) => this.owed.onRelayed(envelopes),
-    onStatus: (message) => this.complaints.onStatus(message),
-  };
 
   constructor(
     private readonly context: Context,
@@ -61,12 +52,11 @@ export class PbftEngine implements Engine {
     this.proposer = new Proposer(context, this.slots, this.ownVotes);
     this.agreement = new Agreement(context, this.slots, this.proposer, this.ownVotes, this.fastPath);
     this.progress = new Progress(context);
-    this.viewChanges = new ViewChanges(context, this.slots, this.agreement, checkpoints, this.progress, this.ownVotes);
-    this.complaints = new Complaints(context);
-    this.owed = new OwedEnvelopes(context, this.complaints);
-    this.voteTimes = new VoteTimes(context);
-    this.leaderPace = new LeaderPace(context, this.complaints, this.owed, this.voteTimes);
-    this.help = new PbftCatchUp(context, this.slots, this.viewChanges, this.ownVotes, this.complaints);
+    this.leaderPace = new LeaderPace(context);
+    this.terms = new Terms(context, this.leaderPace);
+    const { slots, agreement, progress, ownVotes, terms } = this;
+    this.viewChanges = new ViewChanges(context, slots, agreement, checkpoints, progress, ownVotes, terms);
+    this.help = new PbftCatchUp(context, this.slots, this.viewChanges, this.ownVotes);
   }
 
   get highestVoted(): Sequence {
@@ -82,11 +72,12 @@ export class PbftEngine implements Engine {
   onMessage(message: Verified): boolean {
     switch (message.kind) {
       case 'prePrepare':
+        if (message.sender === this.context.self) this.leaderPace.onOwnProposal(message);
         this.agreement.onPrePrepare(message);
         return false;
       case 'prepare':
         this.agreement.onPrepare(message);
-        this.voteTimes.onPrepare(message, this.slots.get(message.sequence));
+        this.leaderPace.onPrepare(message, this.slots.get(message.sequence));
         return false;
       case 'commit':
         this.agreement.onCommit(message);
@@ -138,11 +129,8 @@ export class PbftEngine implements Engine {
 
   updateTimer(touch: Connectivity): void {
     this.fastPath.updateTimer(touch);
-    this.leaderPace.update(touch);
-    if (!this.complaints.isEmpty && this.context.active && this.complaints.suffice(this.asking)) {
-      this.leaderPace.onReplaced();
-      this.viewChanges.ask((this.context.view + 1) as View, 'slow-leader');
-    }
+    const due = this.terms.update(touch, this.viewChanges.heldFrom((this.context.view + 1) as View));
+    if (due !== undefined) this.viewChanges.ask(due, this.terms.reason);
     this.progress.update();
   }
 
@@ -157,12 +145,9 @@ export class PbftEngine implements Engine {
     return certificate === undefined ? undefined : { certificate, batch: slot?.batchOf(certificate.digest) };
   }
 
-  onExecuted(sequence: Sequence, envelopes: readonly Envelope[]): void {
-    for (const { id } of envelopes) {
-      this.progress.onExecuted(id);
-      this.owed.onExecuted(id);
-    }
-    this.leaderPace.onExecuted(envelopes, this.slots.get(sequence)?.votedAt);
+  onExecuted(_sequence: Sequence, envelopes: readonly Envelope[]): void {
+    for (const { id } of envelopes) this.progress.onExecuted(id);
+    this.leaderPace.onExecuted(envelopes);
   }
 
   dropNeedless(): void {

@@ -113,8 +113,8 @@ export class Progress {
    * Stops both timers when this member requests a new view. No timer runs until a quorum has requested the view too
    * (PBFT §4.5.2).
    */
-  viewFailed(): void {
-    this.failedViews++;
+  viewLeft(hasFailed: boolean): void {
+    if (hasFailed) this.failedViews++;
     this.timed = undefined;
     this.running = false;
     this.cancel('progress');

@@ -22,6 +22,7 @@ import type { OwnVotes } from './own-votes';
 import type { LeavingReason } from '../replica';
 import type { Progress } from './progress';
 import type { Slots } from './slots';
+import type { Terms } from './terms';
 import { followsPlan, planNewView, type NewViewPlan } from './view-change-rules';
 
 /** A batch that the VIEW-CHANGE of the member `from` reports as prepared, or voted for, at `sequence`. */
@@ -66,6 +67,7 @@ export class ViewChanges {
     private readonly checkpoints: Checkpoints,
     private readonly progress: Progress,
     private readonly ownVotes: OwnVotes,
+    private readonly terms: Terms,
   ) {}
 
   /** Returns the stored VIEW-CHANGEs for `view` or a later view, sorted by sender. */
@@ -102,7 +104,7 @@ export class ViewChanges {
     if (!context.votes || view <= context.promisedView) return;
     context.promisedView = view;
     context.emit({ kind: 'viewLeft', view: context.view, reason });
-    this.progress.viewFailed();
+    this.progress.viewLeft(reason !== 'term');
     const votes = context.committee.hasFastPath ? this.ownVotes.lastVotesAbove(context.stable) : [];
     this.ownVotes.cast({
       kind: 'viewChange',
@@ -137,11 +139,12 @@ export class ViewChanges {
    * leader.
    */
   private joinOthers(): void {
-    const { context } = this;
-    if (context.active && this.received.has(context.leader)) this.ask((context.view + 1) as View, 'joined');
+    const { context, terms } = this;
+    const { reason } = terms;
+    if (context.active && this.received.has(context.leader)) this.ask(terms.nextView, reason);
     const above = [...this.received.values()].filter((message) => message.view > context.promisedView);
     if (!context.committee.hasHonest(above.map((message) => message.sender))) return;
-    this.ask(Math.min(...above.map((message) => message.view)) as View, 'joined');
+    this.ask(Math.min(...above.map((message) => message.view)) as View, reason);
   }
 
   /**

@@ -65,7 +65,7 @@ export class Driver {
       recovered?: Recovered;
       isBusy?: boolean;
       modules?: readonly Module[];
-      ports?: Pick<ReplicaOptions, 'idleMs' | 'shortestRoundTripMs'>;
+      ports?: Pick<ReplicaOptions, 'idleMs' | 'roundTripMs' | 'shortestRoundTripMs'>;
     } = {},
   ) {
     this.committee = options.committee ?? testCommittee();

@@ -1,6 +1,5 @@
-import { signMessage, type View } from '@concordat/protocol';
-import type { AdversaryMaker } from '../adversaries/adversary';
 import type { Liar } from '../schedules/schedule';
+import { late } from '../testing/scene';
 import { shareKept, STEADY, SteadyLoad } from '../testing/steady-load';
 
 // slow-leaders.full.spec.ts has the other attacks.
@@ -19,18 +18,10 @@ describe.each(['pbft', 'hotstuff'] as const)('the pace of leaders (%s)', (engine
   });
 });
 
-it('a PBFT leader stays if a faulty backup complains and relays its requests only to the other backups', () => {
-  const strategy: AdversaryMaker = ({ signer, self }) => ({
-    divert(message, to) {
-      if (message.kind === 'requests' && to === 0) return [];
-      if (message.kind !== 'status') return [message];
-      return [signMessage(signer, { ...message, viewChangesHeld: [{ sender: self, view: 1 as View }] })];
-    },
-  });
-  const load = new SteadyLoad({ liars: [{ member: 3, strategy }] }, [1, 2]);
-  for (let count = 0; count < 100; count++) {
-    load.submit(3);
-    load.run(40);
-  }
-  expect(load.viewsLeft).toBe(0);
+it('a PBFT leader is replaced after its term if its proposals are slow and all clients use it', () => {
+  const load = new SteadyLoad({}, [0, 0]);
+  const usual = load.run(1_000);
+  load.cluster.network.impose(late(100, { from: [0], kinds: ['prePrepare'] }));
+  load.run(4_500);
+  expect(load.run(1_000) / usual).toBeGreaterThan(0.7);
 });

@@ -1,5 +1,5 @@
 import type { ReplicaEvent } from '@concordat/consensus';
-import { signMessage, type Authentic, type Signed, type View } from '@concordat/protocol';
+import type { Authentic, View } from '@concordat/protocol';
 import type { AdversaryMaker, AdversaryTools } from '../adversaries/adversary';
 import { quickHash, Random, START, Workload } from '../index';
 import type { NetworkRule, ScheduleOptions } from '../schedules/schedule';
@@ -13,7 +13,6 @@ type Strategy = (tools: AdversaryTools, padding: Padding) => ReturnType<Adversar
 interface Attack {
   readonly options?: Partial<ScheduleOptions>;
   readonly clients?: readonly number[];
-  readonly faulty?: number;
   readonly strategy?: Strategy;
   /** Rules for the faulty member's own links. */
   readonly rules?: readonly NetworkRule[];
@@ -27,11 +26,6 @@ const halfBatches: Strategy = () => ({
   config: { ...PATIENT, batchSize: STEADY.replica.batchSize / 2, pipelineDepth: 1 },
   divert: (message) => [message],
 });
-
-function withComplaint({ signer, self }: AdversaryTools, message: Signed): Signed {
-  if (message.kind !== 'status') return message;
-  return signMessage(signer, { ...message, viewChangesHeld: [{ sender: self, view: (message.view + 1) as View }] });
-}
 
 /** Pauses, then proposes half-full batches all at once to earn their allowance, and then the honest requests. */
 const padsAfterPause =
@@ -66,22 +60,25 @@ const prolongsRounds =
     divert: (message, to) => (message.kind === 'prePrepare' && to === 1 + (message.sequence % 2) ? [] : [message]),
   });
 
-/** Complains about itself to member 3 only, which then leaves the view alone as soon as it complains too. */
-const strandsMember: Strategy = (tools) => ({
-  config: PATIENT,
-  divert: (message, to) => [to === 3 ? withComplaint(tools, message) : message],
-});
-
-/** Complains, and relays its requests to every member except the leader. */
-const hidesRequests: Strategy = (tools) => {
-  let leader = 0;
-  return {
-    divert(message, to) {
-      if (message.kind === 'status') leader = tools.committee.leaderOf(message.view);
-      return message.kind === 'requests' && to === leader ? [] : [withComplaint(tools, message)];
-    },
+/** Also requests a view change as soon as another member leads, so that each honest leader gets only its term. */
+const endingTerms =
+  (strategy: Strategy): Strategy =>
+  (tools, padding) => {
+    const adversary = strategy(tools, padding);
+    let view = 0 as View;
+    return {
+      ...adversary,
+      divert(message, to) {
+        if (message.kind === 'status') view = message.view;
+        return adversary.divert(message, to);
+      },
+      steer(event, leads) {
+        if (leads()) return adversary.steer?.(event, leads) ?? [event];
+        const { at, clock } = event;
+        return event.kind === 'timer' ? [event, { kind: 'giveUp', view, at, clock }] : [event];
+      },
+    };
   };
-};
 
 function paddingFor({ cluster }: SteadyLoad): Padding {
   const { signatures } = cluster;
@@ -96,80 +93,68 @@ function paddingFor({ cluster }: SteadyLoad): Padding {
   };
 }
 
-/** Measures from 5 s after the attack begins. `share` compares the throughput with that while the attacker is down. */
-function measure({ options, clients = clientsAt(2, 1, 2, 3), faulty = 0, strategy = obeys, rules = [] }: Attack) {
-  const liars = [{ member: faulty, strategy: (tools: AdversaryTools) => strategy(tools, () => padding()) }];
+const MINUTE_MS = 60_000;
+/** A term with the default timeouts. */
+const TERM_MS = 5_000;
+
+/** Measures the attack from its start. `share` compares the throughput with that while the attacker is down. */
+function measure({ options, clients = clientsAt(2, 1, 2, 3), strategy = obeys, rules = [] }: Attack) {
+  const liars = [{ member: 0, strategy: (tools: AdversaryTools) => endingTerms(strategy)(tools, () => padding()) }];
   const attacked = new SteadyLoad({ ...options, liars, waitMaxMs: Infinity }, clients);
   const padding = paddingFor(attacked);
   const { cluster } = attacked;
   for (const rule of rules) cluster.network.impose(rule);
-  attacked.run(5_000);
   cluster.waits.onStable();
-  const perSecond = attacked.run(6_000) / 6;
-  expect(cluster.member(faulty).isUp).toBe(true);
-  const down = new SteadyLoad({ ...options, extendsTimeouts: false }, clients);
-  down.cluster.crash(faulty, 'for-good');
+  const perMs = attacked.run(MINUTE_MS) / MINUTE_MS;
+  expect(cluster.member(0).isUp).toBe(true);
+  const down = new SteadyLoad({ ...options }, clients);
+  down.cluster.crash(0, 'for-good');
   down.run(1_500);
-  return {
-    share: perSecond / (down.run(1_500) / 1.5),
-    longestMs: cluster.waits.longestMs,
-    viewsLeft: attacked.viewsLeft,
-  };
+  return { share: perMs / (down.run(3_000) / 3_000), longestMs: cluster.waits.longestMs };
 }
 
-const LINEAR = { engine: 'hotstuff' } as const;
-const SMALL_BATCHES = { replica: { ...STEADY.replica, batchSize: 4, pipelineDepth: 1 } };
 const DISTANT = { distancesMs: [200] };
-const ONLY_HEARTBEATS = lost({ from: [0], kinds: ['proposal', 'vote', 'timeout'] });
-
-it.each<[string, number, number, Attack]>([
-  ['a PBFT leader pads its batches', 0.35, 300, { strategy: padsAfterPause(190, 16), clients: clientsAt(30, 3) }],
+const ATTACKS: [string, Attack][] = [
+  ['pads its batches', { strategy: padsAfterPause(190, 16), clients: clientsAt(30, 3) }],
   [
-    'a PBFT leader proposes one half-full batch at a time',
-    0.7,
-    100,
+    'proposes one half-full batch at a time',
     { strategy: halfBatches, clients: clientsAt(80, 1, 2, 3), rules: [proposesLate(6)] },
   ],
+  ['sends nothing to their member', { clients: clientsAt(6, 3), rules: [lost({ from: [0], to: [3] })] }],
+  ['imitates distance', { options: DISTANT, rules: [proposesLate(200)] }],
   [
-    'a PBFT leader sends nothing to their member',
-    0.07,
-    400,
-    { clients: clientsAt(6, 3), rules: [lost({ from: [0], to: [3] })] },
-  ],
-  ['a PBFT leader imitates distance', 0.08, 500, { options: DISTANT, rules: [proposesLate(200)] }],
-  [
-    'a PBFT leader imitates distance under load',
-    0.7,
-    100,
+    'imitates distance under load',
     { options: DISTANT, strategy: halfBatches, clients: clientsAt(80, 1, 2, 3), rules: [proposesLate(200)] },
   ],
-  ['a HotStuff member sends only heartbeats', 0.7, 400, { options: LINEAR, rules: [ONLY_HEARTBEATS] }],
-  [
-    'a HotStuff member also imitates distance',
-    0.5,
-    700,
-    { options: { ...LINEAR, ...DISTANT, extendsTimeouts: true }, rules: [ONLY_HEARTBEATS] },
-  ],
-])('if %s, clients keep %d of their throughput and wait at most %d ms', (_, shareMin, waitMaxMs, attack) => {
-  const { share, longestMs } = measure(attack);
-  expect(share).toBeGreaterThan(shareMin);
-  expect(longestMs).toBeLessThanOrEqual(waitMaxMs);
-});
-
-it.each<[string, Attack]>([
   [
     'prolongs the rounds of two backups',
     { strategy: prolongsRounds(8), clients: clientsAt(40, 1, 2, 3), rules: [proposesLate(200, [3])] },
   ],
   [
-    'complains about itself to its victim',
-    { strategy: strandsMember, clients: clientsAt(6, 3), rules: [late(400, { to: [0], kinds: ['requests'] })] },
+    'ignores their requests for 400 ms',
+    { clients: clientsAt(6, 3), rules: [late(400, { to: [0], kinds: ['requests'] })] },
   ],
-])('a slow PBFT leader is replaced although it %s', (_, attack) => {
-  expect(measure(attack).share).toBeGreaterThan(0.7);
+  ['delays the proposals for a single client by 8 ms', { clients: [3], rules: [proposesLate(8)] }],
+  ['delays its NEW-VIEW', { rules: [late(900, { from: [0], kinds: ['newView'] }), proposesLate(200)] }],
+];
+
+describe('clients keep 0.7 of their throughput over a minute if a PBFT leader ends all other terms, and', () => {
+  it.each(ATTACKS)('%s', (_, attack) => {
+    const { share, longestMs } = measure(attack);
+    expect(share).toBeGreaterThan(0.7);
+    expect(longestMs).toBeLessThanOrEqual(TERM_MS);
+  });
 });
 
-it('an overloaded PBFT leader stays if a backup complains and hides its requests', () => {
-  const clients = [...clientsAt(150, 1, 2), ...clientsAt(60, 3)];
-  expect(measure({ options: SMALL_BATCHES, faulty: 3, strategy: hidesRequests, clients }).viewsLeft).toBe(0);
+it.each([
+  ['all members are up', []],
+  ['a member is down', [1]],
+])('an honest swarm loses at most 3 %% if it finds every leader slow and %s', (_, down) => {
+  const [rotating, stable] = [STEADY.roundTripMs! / 4, 2 * STEADY.roundTripMs!].map((roundTripMs) => {
+    const load = new SteadyLoad({ roundTripMs }, clientsAt(2, 0, 2, 3));
+    for (const member of down) load.cluster.crash(member, 'for-good');
+    return { decided: load.run(MINUTE_MS), viewsLeft: load.viewsLeft };
+  });
+  expect([rotating!.viewsLeft, stable!.viewsLeft]).toEqual([11 * (4 - down.length), 0]);
+  expect(rotating!.decided / stable!.decided).toBeGreaterThan(0.97);
 });

@@ -55,19 +55,11 @@ describe.each(['pbft', 'hotstuff'] as const)('with %s', (engine) => {
   });
 });
 
-it('a PBFT member that complains alone keeps voting', () => {
+it('a PBFT member that finds the leader slow alone does not lose its vote', () => {
   const load = new SteadyLoad({}, [3]);
-  load.cluster.network.impose(late(150, { from: [3], kinds: ['requests'] }));
-  expect(load.run(5_000)).toBeGreaterThan(20);
+  load.cluster.network.impose(late(150, { from: [3], to: [0], kinds: ['requests'] }));
+  load.run(4_900);
   expect(load.viewsLeft).toBe(0);
-});
-
-it('PBFT members stop replacing leaders if all leaders are equally slow', () => {
-  const load = new SteadyLoad({}, [0, 1, 2, 3]);
-  load.cluster.network.impose(late(80, { kinds: ['prePrepare'] }));
-  load.run(50_000);
-  const { viewsLeft } = load;
-  load.run(20_000);
-  expect(viewsLeft).toBeGreaterThan(0);
-  expect(load.viewsLeft).toBe(viewsLeft);
+  load.run(300);
+  expect(load.viewsLeft).toBe(4);
 });

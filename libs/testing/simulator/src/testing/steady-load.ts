@@ -10,6 +10,8 @@ export const STEADY: ScheduleOptions = {
   checkpointInterval: 32,
   windowSize: 64,
   network: { ...CALM.network, latencyMinMs: 3, latencyMaxMs: 7 },
+  // A member takes the shortest of three round trips.
+  roundTripMs: 8,
   disk: { ...CALM.disk, segmentRecordsMax: 10_000 },
   replica: { ...DEFAULT_REPLICA_CONFIG, batchSize: 40 },
 };

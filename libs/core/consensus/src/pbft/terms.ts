@@ -1,0 +1,81 @@
+import type { View, ViewChange } from '@concordat/protocol';
+import type { Context } from '../member/context';
+import type { Connectivity } from '../member/engine';
+import type { LeavingReason } from '../replica';
+import type { LeaderPace } from './leader-pace';
+
+/** The length of a term in progress timeouts. A view change must cost only a small fraction of it. */
+const TIMEOUTS_PER_TERM = 10;
+
+/**
+ * Gives each leader a term of equal length, and after that keeps the leader only while no member requests another one
+ * (Spec §3.8, ADR 55). Members therefore need not agree that a leader is slow, nor verify each other's claims: a wrong
+ * claim costs one view change per term, and a faulty leader gets no more time than each honest one.
+ */
+export class Terms {
+  private term: { readonly view: View; readonly startedAt: number } | undefined;
+  private touch: Connectivity | undefined;
+
+  constructor(
+    private readonly context: Context,
+    private readonly pace: LeaderPace,
+  ) {}
+
+  /**
+   * The reason to report if this member leaves the view without a timeout. Members begin a term at slightly different
+   * times, so a change is planned from the middle of the term, unless the leader is down.
+   */
+  get reason(): LeavingReason {
+    const { active, leader } = this.context;
+    return active && this.elapsedShare >= 1 / 2 && this.touch?.isReachable(leader) === true ? 'term' : 'joined';
+  }
+
+  /** The next view whose leader is reachable. A leader that is down would cost a timeout in every rotation. */
+  get nextView(): View {
+    const { touch, context } = this;
+    const { committee, view } = context;
+    let next = (view + 1) as View;
+    // After a pause of this member, all others seem to be down.
+    if (touch === undefined || touch.isOutOfTouch) return next;
+    while (!touch.isReachable(committee.leaderOf(next))) next++;
+    return next;
+  }
+
+  /**
+   * Runs after every event, with the VIEW-CHANGEs for later views. Returns the view that this member must request now,
+   * if any.
+   */
+  update(touch: Connectivity, requests: readonly ViewChange[]): View | undefined {
+    const { context, pace } = this;
+    this.touch = touch;
+    this.beginTerm(requests);
+    pace.update();
+    if (!context.active || context.boundary > 0 || this.elapsedShare < 1) return undefined;
+    if (!pace.isSlow && !requests.some((request) => this.counts(request, touch))) return undefined;
+    if (!touch.isOutOfTouch) return this.nextView;
+    pace.reset();
+    return undefined;
+  }
+
+  /** A term includes the wait for NEW-VIEW, because the new leader can prolong that wait. */
+  private beginTerm(requests: readonly ViewChange[]): void {
+    const { at, active, committee, promisedView } = this.context;
+    if (this.term?.view === promisedView) return;
+    const senders = requests.filter(({ view }) => view >= promisedView).map(({ sender }) => sender);
+    if (!active && !committee.isQuorum(senders)) return;
+    this.term = { view: promisedView, startedAt: at };
+    this.pace.reset();
+  }
+
+  private get elapsedShare(): number {
+    const { at, timeouts } = this.context;
+    return (at - (this.term?.startedAt ?? at)) / (TIMEOUTS_PER_TERM * timeouts.progressMs);
+  }
+
+  /** One request for a distant view would otherwise end every later term, even after its sender is repaired. */
+  private counts({ sender, view }: ViewChange, touch: Connectivity): boolean {
+    const { context } = this;
+    const isNear = view <= context.view + context.committee.n;
+    return isNear && touch.isReachable(sender) && !context.provenMembers.includes(sender);
+  }
+}
