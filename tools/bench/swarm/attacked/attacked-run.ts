@@ -18,7 +18,8 @@ import type { Attacker, Strategy } from './strategies';
 const WARM_UP_MS = 12_000;
 /** The time that the swarm and the clients get to react to the attack or the crash. */
 const REACTION_MS = 5_000;
-const MEASURED_MS = 10_000;
+/** A whole rotation of four PBFT leaders, so that the result does not depend on whose terms are measured. */
+const MEASURED_MS = 20_000;
 const FAULTY_PROGRAM = join(ROOT, 'tools/bench/swarm/attacked/faulty-member.cjs');
 
 /** The measurements of one swarm. */
@@ -72,14 +73,18 @@ export class AttackedRun {
 
   /** Resolves with undefined if the faulty member lost its PBFT leadership before the attack. */
   async run(): Promise<Outcome | undefined> {
-    const { batches, filter } = this.strategy;
+    const { batches, filter, endsTerms } = this.strategy;
     const broker = await startNatsServer({ binary: natsServerBinary() });
     const link = filter && (await openFilteringLink(broker.url, this.duringAttack(filter)));
     const faulty = {
       node: process.execPath,
       // With long timeouts, the faulty member does not give up its own view.
-      environment: { ...GENEROUS_TIMEOUTS, BENCH_BUNDLE: __filename, BENCH_BATCHES: JSON.stringify(batches ?? null) },
-      ...(batches && { program: FAULTY_PROGRAM }),
+      environment: {
+        ...GENEROUS_TIMEOUTS,
+        BENCH_BUNDLE: __filename,
+        BENCH_FAULTS: JSON.stringify({ batches, endsTerms }),
+      },
+      ...((batches ?? endsTerms) && { program: FAULTY_PROGRAM }),
     };
     const options = { engine: this.engine, broker, natsUrls: [(link ?? broker).url], hosts: [faulty] };
     return withSwarm(options, async (swarm, connectClient) => {
@@ -105,7 +110,7 @@ export class AttackedRun {
 
   private async measure(attacker: Attacker): Promise<Outcome | undefined> {
     const { swarm } = attacker;
-    const { batches, filter, httpDelayMs = 0, prepare } = this.strategy;
+    const { batches, filter, endsTerms, httpDelayMs = 0, prepare } = this.strategy;
     const faulty = swarm.named(FAULTY);
     const repeated = await prepare?.(attacker);
     const httpLink = httpDelayMs === 0 ? undefined : await Link.open(Number(new URL(faulty.url).port));
@@ -122,7 +127,7 @@ export class AttackedRun {
       this.isAttacking = true;
       const httpBytes = httpLink?.forwarded.out ?? 0;
       if (httpLink !== undefined) httpLink.delayMs = httpDelayMs;
-      if (batches !== undefined) process.kill(faulty.pid as number, BEGIN_SIGNAL);
+      if (batches ?? endsTerms) process.kill(faulty.pid as number, BEGIN_SIGNAL);
       const timer = repeated && setInterval(repeated.act, repeated.everyMs);
       const served = await servedAfterReaction(clients).finally(() => clearInterval(timer));
       if (!swarm.members.every(({ isRunning }) => isRunning)) throw new Error('a member exited during the attack');
@@ -130,6 +135,7 @@ export class AttackedRun {
         ...(batches && { 'unfair batches': faulty.log().split(OMITTED).length - 1 }),
         ...(filter && { 'late or lost messages': this.filtered }),
         ...(httpLink && { 'late HTTP bytes': httpLink.forwarded.out - httpBytes }),
+        ...(endsTerms && { 'ended terms': swarm.member(1).log().split('"reason":"term"').length - 1 }),
         ...repeated?.evidence(),
       };
       const leader = await this.leaderOf(swarm);

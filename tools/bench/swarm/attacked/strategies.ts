@@ -29,6 +29,10 @@ export interface Strategy {
   readonly filter?: MessageFilter;
   /** The delay of HTTP calls. If it is set, all HTTP clients start at the faulty member. */
   readonly httpDelayMs?: number;
+  /** True if the member has each honest PBFT leader replaced after its term, and so leads in every rotation. */
+  readonly endsTerms?: boolean;
+  /** True if the attack mainly takes CPU time. On shared cores, its result has no target. */
+  readonly isFlood?: boolean;
   readonly prepare?: (attacker: Attacker) => Promise<Repeated>;
 }
 
@@ -92,13 +96,14 @@ export const STRATEGIES: Readonly<Record<string, Strategy>> = {
   'delay-timeout': { filter: ATTACKS['slow-leader'].networkFault(1, SOURCES) },
   'delay-100': { filter: delayProposals(100) },
   'delay-20': { filter: delayProposals(20) },
+  'ends-terms': { filter: delayProposals(100), endsTerms: true },
   'small-batches': { batches: { envelopes: 1 } },
   // Fills its batches from a backlog, and holds other requests back.
   'colluding-clients': {
     batches: { envelopes: 5, backlog: { envelopes: 10, step: 10, requestsEach: 100 }, holdMs: 400 },
   },
   'old-deployment': { filter: ATTACKS.partition.networkFault(1, SOURCES), prepare: relayOldDeployment },
-  'read-flood': { prepare: floodReadRounds },
+  'read-flood': { prepare: floodReadRounds, isFlood: true },
   'responses-2500': slowResponses(2_500),
   'responses-100': slowResponses(100),
 };
