@@ -8,7 +8,7 @@ export const SLOW_LEADERS = [
     name: 'slow-leader-accepted',
     section: '3.8',
     rule: 'A member requests another leader once its requests have lost a whole timeout.',
-    patches: [patch('pbft/terms', '!pace.isSlow &&', '')],
+    patches: [patch('pbft/terms', 'pace.isSlow ||', '')],
     killers: [test('pbft/leader-pace')],
   },
   {
@@ -43,7 +43,7 @@ export const SLOW_LEADERS = [
     name: 'one-member-shortens-term',
     section: '3.8',
     rule: 'The request of a single member does not end a term early.',
-    patches: [patch('pbft/terms', 'this.elapsedShare < 1)', 'false)')],
+    patches: [patch('pbft/terms', 'this.elapsedShare >= 1;', 'true;')],
     killers: [test('pbft/terms')],
   },
   {

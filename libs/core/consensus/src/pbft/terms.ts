@@ -36,7 +36,7 @@ export class Terms {
     const { committee, view } = context;
     let next = (view + 1) as View;
     // After a pause of this member, all others seem to be down.
-    if (touch === undefined || touch.isOutOfTouch) return next;
+    if (touch === undefined || !this.isConnected) return next;
     while (!touch.isReachable(committee.leaderOf(next))) next++;
     return next;
   }
@@ -46,14 +46,14 @@ export class Terms {
    * if any.
    */
   update(touch: Connectivity, requests: readonly ViewChange[]): View | undefined {
-    const { context, pace } = this;
+    const { pace } = this;
     this.touch = touch;
     this.beginTerm(requests);
     pace.update();
-    if (!context.active || context.boundary > 0 || this.elapsedShare < 1) return undefined;
-    if (!pace.isSlow && !requests.some((request) => this.counts(request, touch))) return undefined;
-    if (!touch.isOutOfTouch) return this.nextView;
-    pace.reset();
+    // Lag does not excuse the leader, because a leader can cause it by sending nothing to this member.
+    if (!this.isConnected) pace.reset();
+    else if (this.mayLeave && (pace.isSlow || requests.some((request) => this.counts(request, touch))))
+      return this.nextView;
     return undefined;
   }
 
@@ -65,6 +65,17 @@ export class Terms {
     if (!active && !committee.isQuorum(senders)) return;
     this.term = { view: promisedView, startedAt: at };
     this.pace.reset();
+  }
+
+  private get isConnected(): boolean {
+    const { committee } = this.context;
+    return committee.isQuorum(committee.voters.filter((member) => this.touch?.isReachable(member) === true));
+  }
+
+  /** A member that lacks the stable state must not start a rotation, in which it could not lead. */
+  private get mayLeave(): boolean {
+    const { active, boundary, ledger, stable } = this.context;
+    return active && boundary === 0 && ledger.executed >= stable && this.elapsedShare >= 1;
   }
 
   private get elapsedShare(): number {

@@ -1,5 +1,5 @@
 import type { Liar } from '../schedules/schedule';
-import { late } from '../testing/scene';
+import { lost } from '../testing/scene';
 import { shareKept, STEADY, SteadyLoad } from '../testing/steady-load';
 
 // slow-leaders.full.spec.ts has the other attacks.
@@ -18,10 +18,9 @@ describe.each(['pbft', 'hotstuff'] as const)('the pace of leaders (%s)', (engine
   });
 });
 
-it('a PBFT leader is replaced after its term if its proposals are slow and all clients use it', () => {
-  const load = new SteadyLoad({}, [0, 0]);
-  const usual = load.run(1_000);
-  load.cluster.network.impose(late(100, { from: [0], kinds: ['prePrepare'] }));
-  load.run(4_500);
-  expect(load.run(1_000) / usual).toBeGreaterThan(0.7);
+it('a PBFT leader is replaced after its term if it lets a member with clients fall behind', () => {
+  const load = new SteadyLoad({ replica: { ...STEADY.replica, pipelineDepth: 1 } }, [0, 3]);
+  load.cluster.network.impose(lost({ from: [0], to: [3] }));
+  load.run(5_500);
+  expect(load.viewsLeft).toBe(4);
 });
