@@ -1,6 +1,6 @@
 # Builds the image of one app: docker build --build-arg APP=consensus-node --tag REGISTRY/consensus-node:VERSION .
 # APP is consensus-node, security-monitor, validator, memory-logger, orchestrator or cli.
-ARG NODE_IMAGE=node:24.23.0-bookworm-slim
+ARG NODE_IMAGE=node:26.15.1-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /source

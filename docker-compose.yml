@@ -19,7 +19,7 @@ x-hardened: &hardened
 x-build: &build
   context: .
   args: &build-args
-    NODE_IMAGE: ${NODE_IMAGE:-node:24.23.0-bookworm-slim}
+    NODE_IMAGE: ${NODE_IMAGE:-node:26.15.1-bookworm-slim}
 
 x-service: &service
   <<: *hardened

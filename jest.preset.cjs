@@ -30,7 +30,7 @@ function swc(syntax) {
     {
       swcrc: false,
       jsc: {
-        target: 'es2023',
+        target: 'esnext',
         parser: { syntax, decorators: true },
         transform: { legacyDecorator: true, decoratorMetadata: true },
       },

@@ -124,7 +124,7 @@ const forNode = (input, tsconfig, dir) =>
     treeshake,
     // The tsconfig enables decorators and their metadata, which Nest needs for dependency injection.
     tsconfig: here(tsconfig),
-    transform: { target: 'node20' },
+    transform: { target: 'node26' },
     logLevel: 'warn',
     onLog,
     output: {

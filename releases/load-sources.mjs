@@ -26,7 +26,7 @@ export async function loadSources(root, bundleName, sources) {
     platform: 'node',
     external: [/^node:/, 'sodium-native', '@chainsafe/blst', 'classic-level', 'nats', 'zod', /^@nestjs\//],
     tsconfig: join(root, 'tsconfig.check.json'),
-    transform: { target: 'node20' },
+    transform: { target: 'node26' },
     logLevel: 'silent',
     plugins: [
       {

@@ -31,7 +31,7 @@ export async function bundled(project, file, define = {}) {
     platform: 'node',
     external: LEFT_OUT,
     tsconfig: join(ROOT, 'tsconfig.check.json'),
-    transform: { target: 'node20', define },
+    transform: { target: 'node26', define },
     logLevel: 'silent',
   });
   await bundle.write({ file: output, format: 'cjs', codeSplitting: false });

@@ -4,9 +4,8 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureFromConda, findOnPath, fromApt, installWithApt, quietly, SetupError, TOOLS } from './ensure.mjs';
 
-const NODE = '20.20.2';
-/** The version that the Windows installer of this Node.js contains. */
-const NPM = '10.8.2';
+const NODE = '26.15.0';
+const NPM = '11.21.3';
 
 /** @param {string} name the name of a Debian package @param {string} program a program in it @returns {string} */
 function installed(name, program) {
@@ -55,8 +54,8 @@ export function ensureWindows() {
 
 /** @returns {{ qemu: string, libraries: string, node: string }} */
 export function ensureArm() {
-  const packages = ['libc6', 'libgcc-s1', 'libstdc++6'].map((name) => `${name}-arm64-cross`);
-  const libraries = cached('arm64-libraries', (folder) => fromApt(folder, ['download', ...packages]));
+  const packages = ['libatomic1', 'libc6', 'libgcc-s1', 'libstdc++6'].map((name) => `${name}-arm64-cross`);
+  const libraries = cached(`arm64-libraries-${NODE}`, (folder) => fromApt(folder, ['download', ...packages]));
   return {
     qemu: installed('qemu-user', 'qemu-aarch64'),
     libraries: join(libraries, 'usr', 'aarch64-linux-gnu'),

@@ -23,7 +23,7 @@ export { SetupError };
 /** The repository's root directory. */
 export const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
-const NODE_MIN = [20, 19];
+const NODE_MAJOR_MIN = 26;
 /** The directory for the programs that the tests download. */
 export const TOOLS = join(ROOT, '.concordat', 'tools');
 
@@ -50,9 +50,8 @@ export function npm(args, runner = run, options = {}) {
 
 /** Throws a SetupError when this Node.js is older than the project needs. */
 export function ensureNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > NODE_MIN[0] || (major === NODE_MIN[0] && minor >= NODE_MIN[1])) return;
-  throw new SetupError(`Concordat needs Node.js ${NODE_MIN.join('.')} or newer, but this is ${process.version}.`);
+  if (parseInt(process.versions.node) >= NODE_MAJOR_MIN) return;
+  throw new SetupError(`Concordat needs Node.js ${NODE_MAJOR_MIN} or newer, but this is ${process.version}.`);
 }
 
 function readJson(path) {

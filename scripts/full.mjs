@@ -13,7 +13,7 @@ import { selectChecks } from '../tools/checks/selection.mjs';
 import { ROOT, SetupError } from './ensure.mjs';
 import { tryLock } from './setup-lock.mjs';
 import { readTestPlan, TIMES_FILE } from './test-plan.mjs';
-import { chosenSeed, ensureImageNode, withSetUp, withSummary } from './test-run.mjs';
+import { chosenSeed, withSetUp, withSummary } from './test-run.mjs';
 
 /** @import { Passes } from '../tools/checks/passes.mjs' */
 /** @import { Check, Part, Report, Workspace } from '../tools/checks/types' */
@@ -98,7 +98,6 @@ async function runAndPrint(part, passes, env) {
 function runParts(parts, passes, isSerial) {
   lockCheckout();
   return withSetUp(async (env) => {
-    ensureImageNode();
     const reports = [];
     await runInLanes(parts, async (part) => void reports.push(await runAndPrint(part, passes, env)), isSerial);
     return reports.reduce(addReports, EMPTY_REPORT);

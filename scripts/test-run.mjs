@@ -1,6 +1,5 @@
 // The set-up and the summary that `npm test`, `.ci/run`, `.ci/full` and `.ci/affected` share.
-import { spawnSync } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EMPTY_REPORT, summaryOf, withFailure } from '../tools/checks/report.mjs';
 import { startStopwatch } from '../tools/testing/stopwatch.cjs';
@@ -14,16 +13,7 @@ const BYTECODE_CACHE = join(ROOT, '.concordat', 'checks', 'bytecode');
 export const DEFAULT_SEED = '1';
 
 /** @type {import('../tools/checks/gate-plan.mjs').Setting} */
-export const SETTING = {
-  reporter: join(ROOT, 'tools/jest/reporter.cjs'),
-  node: /^ARG NODE_IMAGE=node:([\d.]+)/m.exec(readFileSync(join(ROOT, 'Dockerfile'), 'utf8'))[1],
-};
-
-/** Downloads the Node.js of the images, which two steps that start together would otherwise both do. */
-export function ensureImageNode() {
-  if (spawnSync(join(ROOT, '.ci/with-node'), [SETTING.node, 'true'], { stdio: 'inherit' }).status !== 0)
-    throw new SetupError(`Node.js ${SETTING.node} could not be downloaded: see the message above.`);
-}
+export const SETTING = { reporter: join(ROOT, 'tools/jest/reporter.cjs') };
 
 /** @returns {string} */
 export function chosenSeed() {
@@ -46,7 +36,7 @@ export async function withSetUp(run) {
   ensureDependencies();
   ensureBuilt();
   const natsServer = ensureNatsServer();
-  // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves a third of each start.
+  // The tests start the same bundles thousands of times. Cached bytecode saves a third of each start.
   const cache = process.env.NODE_COMPILE_CACHE ?? BYTECODE_CACHE;
   const env = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: cache, CONCORDAT_SEED: seed };
   const report = await run(env);

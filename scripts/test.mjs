@@ -6,7 +6,7 @@ import { runSteps } from '../tools/checks/run-steps.mjs';
 import { findSpecs } from '../tools/checks/specs.mjs';
 import { ROOT, SetupError } from './ensure.mjs';
 import { givenSetting } from './given.mjs';
-import { ensureImageNode, SETTING, withSetUp, withSummary } from './test-run.mjs';
+import { SETTING, withSetUp, withSummary } from './test-run.mjs';
 
 await withSummary(async () => {
   const [option] = process.argv.slice(2);
@@ -15,7 +15,6 @@ await withSummary(async () => {
   const run = option === undefined ? 'quick' : 'gate';
   const plan = gatePlanOf(findSpecs(ROOT), { ...SETTING, hasVectors: Boolean(givenSetting('VECTORS_DIR')) });
   const steps = plan[run].map((step) => ({ ...step, name: `${run}: ${step.name}` }));
-  if (run === 'gate') ensureImageNode();
   const report = await withSetUp((env) => runSteps(steps, ROOT, env, ({ name }) => console.log(`== ${name}`)));
 
   const folder = join(ROOT, '.concordat', 'checks');

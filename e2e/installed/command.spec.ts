@@ -9,18 +9,6 @@ const PACKAGES_MAX = 40;
 const MEGABYTES_MAX = 70;
 const SERVICES = ['node-0', 'orchestrator', 'security-monitor', 'validator', 'memory-logger'];
 
-/**
- * Returns the path of Node.js in the given major version: the running binary if it matches, otherwise one installed
- * from npm.
- */
-async function nodeOf(version: string): Promise<string> {
-  if (parseInt(process.versions.node) === parseInt(version)) return process.execPath;
-  const platform = `${process.platform}-${process.arch}`;
-  const name = platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
-  const folder = await new EmptyFolder().install('--ignore-scripts', `${name}@${version}`);
-  return folder.file(`node_modules/${name}/bin/node`);
-}
-
 /** Returns the packages that the apps' source maps refer to. The live page has no source map. */
 function mappedPackages(): Set<string> {
   const apps = join(ROOT, 'dist/apps');
@@ -33,12 +21,12 @@ function mappedPackages(): Set<string> {
 const git = process.env['INSTALL_FROM_GIT'];
 const IN_PROJECT = 'node_modules/concordat';
 const INSTALLATIONS = [
-  { how: 'from its tarball', node: '20.20.2', args: [packed('concordat')], at: IN_PROJECT },
-  { how: 'globally', node: '24.23.0', args: ['--global', packed('concordat')], at: `lib/${IN_PROJECT}` },
-  ...(git ? [{ how: 'from git', node: process.versions.node, args: ['--allow-git=all', git], at: IN_PROJECT }] : []),
+  { how: 'from its tarball', args: [packed('concordat')], at: IN_PROJECT },
+  { how: 'globally', args: ['--global', packed('concordat')], at: `lib/${IN_PROJECT}` },
+  ...(git ? [{ how: 'from git', args: ['--allow-git=all', git], at: IN_PROJECT }] : []),
 ];
 
-describe.each(INSTALLATIONS)('the CLI installed $how with Node.js $node', ({ node, args, at }) => {
+describe.each(INSTALLATIONS)('the CLI installed $how', ({ args, at }) => {
   let folder: EmptyFolder;
   let up: LocalUp | undefined;
   /** Retries until the service listens, because `up` can report the swarm before its guards have started. */
@@ -46,8 +34,7 @@ describe.each(INSTALLATIONS)('the CLI installed $how with Node.js $node', ({ nod
     until(`${service} listens`, () => fetch(`${up!.urlOf(service)}${path}`));
 
   beforeAll(async () => {
-    folder = await new EmptyFolder(await nodeOf(node)).install(...args);
-    expect(await folder.run('node', '--version')).toContain(`v${parseInt(node)}.`);
+    folder = await new EmptyFolder().install(...args);
     up = await folder.up();
   });
   afterAll(async () => {

@@ -30,13 +30,12 @@ export class EmptyFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'concordat für '));
   readonly env: NodeJS.ProcessEnv;
 
-  /** `node` is the Node.js binary to put on the PATH. */
-  constructor(node = process.execPath) {
+  constructor() {
     EmptyFolder.made.push(this.path);
     const inherited = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => !folder.startsWith(ROOT));
     this.env = {
       ...process.env,
-      PATH: [this.file('bin'), this.file('node_modules/.bin'), dirname(node), ...inherited].join(delimiter),
+      PATH: [this.file('bin'), this.file('node_modules/.bin'), dirname(process.execPath), ...inherited].join(delimiter),
       // An invalid URL, so that a command without a server option cannot reach a server that happens to run on this
       // machine.
       CONCORDAT_URL: 'nobody',

@@ -9,7 +9,7 @@ import { EmptyFolder, packed } from './empty-folder';
 
 const guide = guideAt('docs/nestjs.md');
 const COMMON = ['class-transformer@0.5.1', 'class-validator@0.15.1', 'reflect-metadata@0.2.2', 'rxjs@7.8.2'];
-const TOOLS = ['typescript@6.0.3', '@types/node@20.19.43'];
+const TOOLS = ['typescript@6.0.3', '@types/node@26.6.13'];
 /** The options of a project from `nest new`. */
 const COMPILER_OPTIONS = {
   ...{ module: 'nodenext', target: 'es2023', rootDir: 'src', outDir: 'dist', types: ['node'] },

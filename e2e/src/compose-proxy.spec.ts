@@ -9,7 +9,6 @@ import { startNatsServer } from '@concordat/nats';
 import { parse } from 'yaml';
 import { ensuredBusybox } from './testing/ensured';
 import { freePort } from './testing/free-port';
-import { imageNode } from './testing/node-binary';
 import { natsServerBinary, ROOT } from './testing/swarm';
 
 // These tests run the commands of the compose file without Docker. The acceptance test runs the whole file with a proxy.
@@ -38,7 +37,6 @@ const FETCH_ALL = `
 
 const run = promisify(execFile);
 const portOf = (server: Server): number => (server.address() as AddressInfo).port;
-let node: string;
 let proxied: string[];
 const service = createServer((_, response) => response.end());
 /** A company's proxy cannot reach a container. */
@@ -61,7 +59,6 @@ function proxyVariables(noProxy?: string): NodeJS.ProcessEnv {
 }
 
 beforeAll(async () => {
-  node = imageNode();
   for (const server of [service, proxy]) await once(server.listen(0, '127.0.0.1'), 'listening');
 });
 beforeEach(() => {
@@ -91,7 +88,7 @@ describe.each([undefined, 'localhost', 'localhost,127.0.0.1'])('behind a proxy w
 
   it("the images' health check reaches its service", async () => {
     const env = { ...proxyVariables(noProxy), HTTP_PORT: String(portOf(service)) };
-    await run(node, [join(ROOT, 'scripts/healthcheck.mjs')], { env });
+    await run(process.execPath, [join(ROOT, 'scripts/healthcheck.mjs')], { env });
     expect(proxied).toEqual([]);
   });
 });
@@ -109,7 +106,7 @@ describe.each(['concordat', 'operator'])('a command in the service %s', (name) =
     // As a user other than root, the script starts the program without changing any file.
     const asUser = `id() { echo 1000; }\n${script.replaceAll('$$', '$').replaceAll('/concordat/app/main.cjs', 'fetch-all.cjs')}`;
     const urls = [...HTTP_SERVICES, ...OTHERS].map((host) => `http://${host}:${portOf(service)}`);
-    const env = { ...proxyVariables(noProxy), ...environment, PATH: `${dirname(node)}:/usr/bin:/bin` };
+    const env = { ...proxyVariables(noProxy), ...environment, PATH: `${dirname(process.execPath)}:/usr/bin:/bin` };
     const { stdout } = await run(shell, [options, asUser, name, ...urls], { env });
     expect(JSON.parse(stdout)).toEqual(expect.arrayContaining(['node-0', ...HTTP_SERVICES]));
     expect(proxied.sort()).toEqual(expected);

@@ -32,8 +32,8 @@ describe('a member with misbehaving clients', () => {
     });
     const file = join(folder, 'tokens.json');
     writeFileSync(file, JSON.stringify([entry('planner', 'proposer'), entry('eye', 'reader')]));
-    // Limit the size of V8's young generation, as `concordat` and the container images do. With the default size in
-    // Node.js 24, the young generation alone can exceed this test's memory limit.
+    // Limit the size of V8's young generation, as `concordat` and the container images do. With the default size,
+    // the young generation alone can exceed this test's memory limit.
     const NODE_OPTIONS = '--max-semi-space-size=8';
     swarm = await Swarm.start({
       environment: { API_TOKENS_FILE: file, CLIENT_REQUESTS_PER_SECOND: '25', NODE_OPTIONS },

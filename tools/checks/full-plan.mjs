@@ -98,7 +98,7 @@ const BROKER_SUITES = [
  * @param {Setting & { sharesSwarm: (spec: string) => boolean }} setting
  * @returns {Check[]}
  */
-export function checksOf(specs, mutants, { reporter, node, sharesSwarm }) {
+export function checksOf(specs, mutants, { reporter, sharesSwarm }) {
   const onKubernetes = specsAt(KUBERNETES_SUITES, specs);
   const overloading = specsAt(OVERLOAD_SUITES, specs);
 
@@ -142,18 +142,13 @@ export function checksOf(specs, mutants, { reporter, node, sharesSwarm }) {
   });
   const models = 'tools/model/main.mjs';
 
-  /** @type {Check[]} */
-  const onImageNode = [
-    // The quick suites are repeated, because the gate runs them only on the oldest Node.js.
-    ...specs.filter((spec) => tierOf(spec) !== 'gate').map(suite),
+  return [
+    { name: 'gate', group: 'gate', step: { name: 'gate', command: ['.ci/run'], reports: true }, runs: 'everything' },
+    ...specs.filter((spec) => tierOf(spec) === 'full').map(suite),
     ...specsAt(BROKER_SUITES, specs).map(suite).map(onCurrentBroker),
     ...mutants.map(mutantCheck),
     { name: 'models', group: 'models', step: reportingStep('models', models), script: models, runs: 'sources' },
     productScript('examples', 'packages', 'scripts/examples.mjs'),
     productScript('alerts and dashboards', 'operations', 'observability/test.mjs'),
-  ];
-  return [
-    { name: 'gate', group: 'gate', step: { name: 'gate', command: ['.ci/run'], reports: true }, runs: 'everything' },
-    ...onImageNode.map((check) => ({ ...check, step: { ...check.step, node } })),
   ];
 }

@@ -6,7 +6,6 @@ import { tierOf } from './specs.mjs';
 /**
  * @typedef {object} Setting
  * @property {string} reporter the absolute path of the Jest reporter
- * @property {string} node the version of Node.js in the images
  */
 
 /**
@@ -16,24 +15,21 @@ import { tierOf } from './specs.mjs';
  * @param {Setting & { hasVectors: boolean }} setting
  * @returns {{ quick: Step[], gate: Step[] }}
  */
-export function gatePlanOf(specs, { reporter, node, hasVectors }) {
+export function gatePlanOf(specs, { reporter, hasVectors }) {
   /** @param {Tier} tier */
   const stepsOf = (tier) =>
     jestSteps(
       specs.filter((spec) => tierOf(spec) === tier),
       reporter,
     );
-  const onImageNode = [
-    // It uses the CPU while later tests wait.
-    { ...scriptStep('lint and types', 'scripts/static-checks.mjs'), background: true },
-    ...(hasVectors ? [scriptStep('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
-    ...stepsOf('gate'),
-  ];
   return {
     quick: stepsOf('quick'),
     gate: [
       reportingStep('npm start and npm test', 'tools/checks/beside-swarm.mjs', 'npm', 'test', '--silent'),
-      ...onImageNode.map((step) => ({ ...step, node })),
+    // It uses the CPU while later tests wait.
+    { ...scriptStep('lint and types', 'scripts/static-checks.mjs'), background: true },
+    ...(hasVectors ? [scriptStep('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
+    ...stepsOf('gate'),
     ],
   };
 }

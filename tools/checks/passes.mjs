@@ -20,7 +20,7 @@ export class Passes {
   /** @param {Workspace} workspace @param {object} settings the variables with the tests' options, such as the seed */
   constructor(workspace, settings) {
     this.#workspace = workspace;
-    this.#settings = { ...settings, platform: `${process.platform}-${process.arch}` };
+    this.#settings = { ...settings, node: process.version, platform: `${process.platform}-${process.arch}` };
     this.#inputs = new Inputs(workspace);
     this.#folder = join(workspace.root, '.concordat', 'checks', 'passes');
   }

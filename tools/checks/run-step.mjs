@@ -17,8 +17,8 @@ import { EMPTY_REPORT, withFailure } from './report.mjs';
  * @param {NodeJS.ProcessEnv} env
  * @returns {Promise<Report>}
  */
-export async function runStep({ name, command, node, reports = false, specs = [] }, root, env) {
-  const [program = '', ...args] = node === undefined ? command : [join(root, '.ci/with-node'), node, ...command];
+export async function runStep({ name, command, reports = false, specs = [] }, root, env) {
+  const [program = '', ...args] = command;
   const folder = mkdtempSync(join(tmpdir(), 'concordat-step-'));
   const file = join(folder, 'report.json');
   const elapsed = stopwatch.startStopwatch();

@@ -4,9 +4,8 @@ export type Tier = 'quick' | 'gate' | 'full';
 /** One command of a test run. */
 export interface Step {
   readonly name: string;
-  /** The program and its arguments. `node` is the Node.js of the run, unless `node` names a version. */
+  /** The program and its arguments. `node` is the Node.js of the run. */
   readonly command: readonly string[];
-  readonly node?: string;
   /** Whether the command writes a Report to the file TEST_REPORT. Any other command counts as one test. */
   readonly reports?: boolean;
   /** Whether the step runs beside the later steps, at the lowest priority. It must not depend on real time. */

@@ -1,4 +1,3 @@
-const asyncHooks = require('node:async_hooks');
 const { createRequire } = require('node:module');
 const { Script } = require('node:vm');
 const { default: Runtime } = require('jest-runtime');
@@ -32,15 +31,6 @@ function remembered(map, key, create) {
   return map.get(key);
 }
 
-/** Returns a subclass of `Base` that adds each of its instances to the list. */
-const recording = (Base, instances) =>
-  class extends Base {
-    constructor(...args) {
-      super(...args);
-      instances.push(this);
-    }
-  };
-
 /**
  * Returns a script that evaluates to a file's module function. A script can run in any sandbox, and keeps its bytecode.
  *
@@ -59,13 +49,6 @@ function scriptOf(code, filename, parameters) {
  * suite still evaluates its modules in its own sandbox, so suites share code but no state.
  */
 module.exports = class extends Runtime {
-  /**
-   * The instances of AsyncLocalStorage that this suite has created; Jest itself creates one. Before Node.js 24, each
-   * instance slows down every promise of the process until it is disabled.
-   */
-  #storages = [];
-  #asyncHooks = { ...asyncHooks, AsyncLocalStorage: recording(asyncHooks.AsyncLocalStorage, this.#storages) };
-
   constructor(config, environment, resolver, transformer, _sources, coverage, testPath, globalConfig) {
     const noFiles = () => ({ sources: new Sources(), transformed: new Map() });
     // In watch mode, a resolver outlives changes to the files of other projects.
@@ -86,14 +69,5 @@ module.exports = class extends Runtime {
 
   requireModuleOrMock(from, name) {
     return SHARED_PACKAGES.test(name) ? createRequire(from)(name) : super.requireModuleOrMock(from, name);
-  }
-
-  requireModule(from, name, ...rest) {
-    return /^(node:)?async_hooks$/.test(name) ? this.#asyncHooks : super.requireModule(from, name, ...rest);
-  }
-
-  teardown() {
-    for (const storage of this.#storages) storage.disable();
-    super.teardown();
   }
 };

@@ -24,7 +24,7 @@ export async function bundlePatched({ name, project, file: input }, patches, fol
     input: `${project}/${input}`,
     platform: 'node',
     tsconfig: resolve(ROOT, project, 'tsconfig.json'),
-    transform: { target: 'node20' },
+    transform: { target: 'node26' },
     logLevel: 'silent',
     plugins: [
       WRITE_QUICKJS,

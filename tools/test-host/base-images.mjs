@@ -8,8 +8,8 @@ const DEBIAN = 'concordat-test/debian';
 /** The image that keeps each pod's network namespace alive. */
 export const PAUSE = 'concordat-test/pause:latest';
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';
-const NODE_PACKAGE = `node-linux-${process.arch}@24`;
-const NPM_PACKAGE = 'npm@10';
+const NODE_PACKAGE = `node-linux-${process.arch}@26`;
+const NPM_PACKAGE = 'npm@11';
 
 /** The paths that Debian's official slim images omit. */
 const LEFT_OUT = [
@@ -29,7 +29,7 @@ async function debian(env) {
   if (!existsSync(archive)) {
     await ensurePackages('mmdebstrap');
     const slim = LEFT_OUT.map((path) => `--dpkgopt=path-exclude=${path}`);
-    const packages = '--include=ca-certificates,libstdc++6,busybox';
+    const packages = '--include=ca-certificates,libatomic1,libstdc++6,busybox';
     await run('mmdebstrap', ['--variant=minbase', packages, ...slim, 'bookworm', archive]);
   }
   await run('docker', ['import', archive, DEBIAN], { env });

@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { PostgresPython } from './ensured';
-import { imageNode } from './node-binary';
 import type { SwarmAccess } from './shared-swarm';
 import { ROOT } from './swarm';
 
@@ -42,14 +41,6 @@ export interface ExecutorPlan {
   readonly place: string;
 }
 
-/**
- * Returns the path of a Node.js binary that has `node:sqlite`: the running binary if possible, otherwise the version
- * that the container images use.
- */
-function nodeWithSqlite(): string {
-  return process.getBuiltinModule('node:sqlite') === undefined ? imageNode() : process.execPath;
-}
-
 /** Starts the script `name` of this directory in the plan's language. `home` is also its working directory. */
 export function spawnExecutor(
   name: string,
@@ -60,18 +51,16 @@ export function spawnExecutor(
   const { folder } = swarm;
   const servers = swarm.members.map(({ url }) => url);
   const plan = JSON.stringify({ client: join(ROOT, 'dist/client/index.cjs'), servers, folder, driver, place });
-  const node = driver === 'node:sqlite' ? nodeWithSqlite() : process.execPath;
   const env = {
     ...process.env,
     ...(home !== undefined && { HOME: home, XDG_STATE_HOME: home }),
-    NODE_NO_WARNINGS: '1',
     PYTHONPATH: [join(ROOT, 'clients/python'), python.path].filter(Boolean).join(delimiter),
     PYTHONPYCACHEPREFIX: join(folder, 'bytecode'),
     PYTHONDONTWRITEBYTECODE: '',
     LD_LIBRARY_PATH: python.libraries,
   };
   const script = join(__dirname, `${name}.${language === 'Python' ? 'py' : 'cjs'}`);
-  const child = spawn(language === 'Python' ? python.command : node, [script, plan], { env, cwd: home });
+  const child = spawn(language === 'Python' ? python.command : process.execPath, [script, plan], { env, cwd: home });
   // Ignore write errors, because a test may write to a process that was just killed.
   child.stdin.on('error', () => undefined);
   return child;

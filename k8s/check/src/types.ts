@@ -33,9 +33,9 @@ const packageFiles = new Map<string, ts.SourceFile>();
 export function typeErrors(objects: readonly KubernetesObject[]): readonly string[] {
   const text = programText(objects);
   const options: ts.CompilerOptions = {
-    ...{ strict: true, noEmit: true, skipLibCheck: true, types: [], lib: ['lib.es2023.d.ts'] },
+    ...{ strict: true, noEmit: true, skipLibCheck: true, types: [], lib: ['lib.es2025.d.ts'] },
     ...{
-      target: ts.ScriptTarget.ES2023,
+      target: ts.ScriptTarget.ES2025,
       module: ts.ModuleKind.ESNext,
       moduleResolution: ts.ModuleResolutionKind.Bundler,
     },

@@ -128,7 +128,7 @@ describe('a stored pass', () => {
     readPasses().add([{ check, wallMs: 1 }]);
     expect(readPasses().has(check)).toBe(true);
     expect(readPasses().has(suiteCheck(SECOND))).toBe(false);
-    expect(readPasses().has({ ...check, step: { ...check.step, node: '26.0.0' } })).toBe(false);
+    expect(readPasses().has({ ...check, step: { ...check.step, command: ['node', 'other.mjs'] } })).toBe(false);
     expect(readPasses('2').has(check)).toBe(false);
   });
 

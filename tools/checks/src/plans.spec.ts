@@ -4,7 +4,7 @@ import { gatePlanOf } from '../gate-plan.mjs';
 import { findSpecs, tierOf } from '../specs.mjs';
 import type { Step } from '../types';
 
-const SETTING = { reporter: 'reporter.cjs', node: '24.0.0', hasVectors: false, sharesSwarm: () => false };
+const SETTING = { reporter: 'reporter.cjs', hasVectors: false, sharesSwarm: () => false };
 const specsOf = (steps: readonly Step[]) => steps.flatMap(({ specs = [] }) => specs).sort();
 const specs = findSpecs(resolve(__dirname, '../../..'));
 const specsInGroups = (isWanted: (group: string) => boolean) =>
@@ -23,10 +23,10 @@ describe('the assignment of test files to test runs', () => {
     expect(tierOf(spec)).toBe(tier);
   });
 
-  it('runs every test file exactly once on the Node.js of the images', () => {
+  it('runs every test file exactly once', () => {
     const { quick, gate } = gatePlanOf(specs, SETTING);
     expect(specs).toContain('tools/checks/src/plans.spec.ts');
-    expect([...specsOf(gate), ...specsInGroups((group) => group !== 'current-nats')].sort()).toEqual(specs);
+    expect([...specsOf([...quick, ...gate]), ...specsInGroups((group) => group !== 'current-nats')].sort()).toEqual(specs);
     expect(specsOf([...quick, ...gate])).toEqual(specs.filter((spec) => tierOf(spec) !== 'full'));
   });
 

@@ -86,7 +86,7 @@ function firstFailure(text: string): Failure | undefined {
 
 /**
  * Locates the first syntax error in a text. Returns undefined for valid JSON. The error message of `JSON.parse` is
- * unsuitable for users: it quotes the text, which may be secret, and on Node.js 20 it often has no position.
+ * unsuitable for users: it quotes the text, which may be secret, and often has no position.
  */
 export function findJsonSyntaxError(text: string): JsonSyntaxError | undefined {
   const failure = firstFailure(text);

@@ -39,7 +39,7 @@ export class ReadCommitted {
   }
 
   private async transaction<T>(work: (session: Session) => Promise<T>): Promise<T> {
-    const end = deferred();
+    const end = Promise.withResolvers<void>();
     const session = { writes: new Map<string, string>(), ended: end.promise };
     try {
       const result = await work(session);
@@ -51,13 +51,6 @@ export class ReadCommitted {
       end.resolve();
     }
   }
-}
-
-/** Returns a promise and the function that resolves it. */
-export function deferred(): { readonly promise: Promise<void>; readonly resolve: () => void } {
-  let resolve = (): void => undefined;
-  const promise = new Promise<void>((done) => (resolve = done));
-  return { promise, resolve };
 }
 
 /** Adds this process's clock to a table, as the clock of a database that started at `startedMs`. */

@@ -32,7 +32,7 @@ function errorsIn(library: string, text: string): string[] {
   const { fileExists, getSourceFile } = host;
   host.fileExists = (path) => path === probe || fileExists(path);
   host.getSourceFile = (path, ...rest) =>
-    path === probe ? ts.createSourceFile(path, text, ts.ScriptTarget.ES2023) : getSourceFile(path, ...rest);
+    path === probe ? ts.createSourceFile(path, text, ts.ScriptTarget.ES2025) : getSourceFile(path, ...rest);
   const program = ts.createProgram([probe], config.options, host);
   return program
     .getSemanticDiagnostics(program.getSourceFile(probe))
