@@ -2,6 +2,8 @@ const { resolve } = require('node:path');
 
 /** Packages that ship only ES modules or use dynamic imports. Jest's CommonJS runtime needs them transformed. */
 const TRANSFORMED = [
+  '@kubernetes-models',
+  '@nestjs',
   '@opentelemetry/otlp-exporter-base',
   '@peculiar',
   'ansi-regex',
@@ -9,13 +11,19 @@ const TRANSFORMED = [
   'chalk',
   'cli-cursor',
   'cli-spinners',
+  'commander',
+  'cross-spawn',
+  'eventsource-parser',
+  'fast-check',
   'get-east-asian-width',
   'is-interactive',
   'is-unicode-supported',
+  'kubernetes-models',
   'log-symbols',
   'mimic-function',
   'onetime',
   'ora',
+  'path-key',
   'restore-cursor',
   'stdin-discarder',
   'string-width',

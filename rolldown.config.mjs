@@ -29,10 +29,12 @@ export const CLIENT_NATIVE = ['@chainsafe/blst', 'sodium-native'];
  * are not installed, and the libraries work without them.
  */
 const OPTIONAL = [
+  '@fastify/multipart',
   '@fastify/static',
   '@fastify/view',
   '@grpc/grpc-js',
   '@grpc/proto-loader',
+  '@nats-io/transport-node',
   '@nestjs/platform-express',
   '@nestjs/platform-socket.io',
   '@nestjs/websockets',

@@ -1,9 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { npm, ROOT } from '../scripts/ensure.mjs';
 
-const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const BUILT = join(ROOT, '.concordat', 'releases');
 
 /** Every release that this version must stay compatible with, oldest first. */
@@ -16,8 +15,7 @@ function must({ status, stderr, error }, what) {
 }
 
 /**
- * Builds a release from its commit with the locally installed packages, unless it is already built.
- * package.json therefore keeps `cli-table3`, which only the releases up to 0.3.0 import.
+ * Builds a release from its commit with the packages of its own lock file, unless it is already built.
  *
  * @returns {string} the directory of the checkout, which contains `dist`
  */
@@ -30,7 +28,8 @@ export function buildRelease({ name, commit }) {
   const { stdout: sources, ...archived } = git('archive', '--format=tar', commit);
   must(archived, `the sources of ${name} are not in this git history (try \`git fetch --unshallow\`)`);
   must(spawnSync('tar', ['-x'], { cwd: making, input: sources }), `unpacking ${name}`);
-  symlinkSync(join(ROOT, 'node_modules'), join(making, 'node_modules'), 'dir');
+  const install = ['ci', '--prefix', making, '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund'];
+  must(npm(install, spawnSync, { cwd: making }), `installing the packages of ${name}`);
   must(spawnSync(process.execPath, ['scripts/build.mjs'], { cwd: making }), `building ${name}`);
   try {
     renameSync(making, folder);

@@ -20,9 +20,14 @@ const COMPILER_OPTIONS = {
 afterAll(() => EmptyFolder.removeAll());
 
 describe.each([
-  { nest: '11.2.10', terminus: '11.1.1', type: 'commonjs' },
-  { nest: '12.8.0', terminus: '12.2.0', type: 'module' },
-])('the service of docs/nestjs.md, with NestJS $nest as $type', ({ nest, terminus, type }) => {
+  { nest: '11.2.10', terminus: '11.1.1', transport: ['@nestjs/microservices@11.2.6', 'nats@2.29.3'], type: 'commonjs' },
+  {
+    nest: '12.8.0',
+    terminus: '12.2.0',
+    transport: ['@nestjs/microservices@12.8.0', '@nats-io/transport-node@3.5.0'],
+    type: 'module',
+  },
+])('the service of docs/nestjs.md, with NestJS $nest as $type', ({ nest, terminus, transport, type }) => {
   let folder: EmptyFolder;
   let up: LocalUp;
   let service: ChildProcess | undefined;
@@ -69,6 +74,7 @@ describe.each([
       ...ours,
       ...framework,
       `@nestjs/terminus@${terminus}`,
+      ...transport,
       ...COMMON,
       ...TOOLS,
     );
@@ -153,6 +159,19 @@ describe.each([
     expect(await status()).toBe('up');
     await folder.run('concordat', 'party', 'revoke', 'probe');
     await until('the revocation', async () => (await status()) === 'down');
+  });
+
+  it("gets results and errors with this version's ClientProxy", async () => {
+    const program = `import { ClientProxyFactory, Transport } from '@nestjs/microservices';
+      import { firstValueFrom } from 'rxjs';
+      const proxy = ClientProxyFactory.create({ transport: Transport.NATS, options: { servers: process.argv[1] } });
+      const send = (verb, data) => firstValueFrom(proxy.send('bft.local.api.' + verb, data));
+      const { status } = await send('propose', { value: 1, wait: true });
+      const { code } = await send('state.put', { key: 'k', value: 'v', if_revision: 7 }).catch((error) => error);
+      console.log(status, code);
+      await proxy.close();`;
+    const broker = `127.0.0.1:${upArguments[upArguments.indexOf('--nats-port') + 1]}`;
+    expect(await folder.run('node', '--input-type=module', '--eval', program, broker)).toBe('decided CONFLICT');
   });
 
   it('does not load NestJS from the other entry points', async () => {

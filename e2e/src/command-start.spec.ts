@@ -81,8 +81,6 @@ const STATE_PARTS = ['libs/features/shared-state/', 'libs/sdk/client/src/state/'
 const PROGRAM_PARTS = ['apps/cli/src/program.ts', 'libs/core/protocol/', 'libs/platform/crypto/'];
 const ALL_PARTS = [...HEAVY_PARTS, ...STATE_PARTS, ...PROGRAM_PARTS];
 const STATE_PACKAGES = ['commander', '@noble/hashes'];
-/** `cross-spawn` and its dependencies. */
-const SPAWN_PACKAGES = ['cross-spawn', 'isexe', 'path-key', 'shebang-command', 'shebang-regex', 'which'];
 
 describe('the code that the CLI loads at startup', () => {
   it('is checked only for parts that the bundle contains', () => {
@@ -98,12 +96,7 @@ describe('the code that the CLI loads at startup', () => {
     { line: 'lock job -- true', command: 'warden', packages: [], forbidden: ALL_PARTS },
     { line: '--help', command: '--help', packages: ['commander'], forbidden: [...HEAVY_PARTS, ...STATE_PARTS] },
     { line: 'state get color', command: 'state', packages: STATE_PACKAGES, forbidden: HEAVY_PARTS },
-    {
-      line: 'lock job -- true',
-      command: 'lock',
-      packages: [...STATE_PACKAGES, ...SPAWN_PACKAGES],
-      forbidden: HEAVY_PARTS,
-    },
+    { line: 'lock job -- true', command: 'lock', packages: STATE_PACKAGES, forbidden: HEAVY_PARTS },
   ])(
     'has no needless package or part when run as `concordat $command`',
     async ({ line, command, packages, forbidden }) => {

@@ -15,4 +15,4 @@ if (task.hasOwnGroup) process.once('disconnect', interrupt).on('SIGINT', () => u
 
 const report = await runStep(task.step, process.cwd(), process.env);
 process.off('disconnect', interrupt);
-if (process.connected) process.send?.(report, () => process.disconnect());
+if (process.connected) process.send?.(report, () => process.disconnect?.());

@@ -26,10 +26,10 @@ export function gatePlanOf(specs, { reporter, hasVectors }) {
     quick: stepsOf('quick'),
     gate: [
       reportingStep('npm start and npm test', 'tools/checks/beside-swarm.mjs', 'npm', 'test', '--silent'),
-    // It uses the CPU while later tests wait.
-    { ...scriptStep('lint and types', 'scripts/static-checks.mjs'), background: true },
-    ...(hasVectors ? [scriptStep('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
-    ...stepsOf('gate'),
+      // It uses the CPU while later tests wait.
+      { ...scriptStep('lint and types', 'scripts/static-checks.mjs'), background: true },
+      ...(hasVectors ? [scriptStep('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
+      ...stepsOf('gate'),
     ],
   };
 }

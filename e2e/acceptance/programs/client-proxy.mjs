@@ -2,8 +2,8 @@
 // results as one JSON line. The files with the broker's credentials are passed as in docs/nestjs.md.
 import 'reflect-metadata';
 import { readFileSync } from 'node:fs';
+import { nkeyAuthenticator, nkeys } from '@nats-io/transport-node';
 import { ClientProxyFactory, Transport } from '@nestjs/microservices';
-import { nkeyAuthenticator, nkeys } from 'nats';
 import { firstValueFrom, timeout } from 'rxjs';
 import { until } from '../../../tools/testing/until.mjs';
 

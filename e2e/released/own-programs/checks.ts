@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT } from '../../src/testing/swarm';
 
 /** The result of one test or example of a release. */
 export interface Check {
@@ -24,11 +23,11 @@ interface JestReport {
 /** Below the timeout of a test, so that the runner's process does not outlive its test. */
 const RUN_MS = 570_000;
 
-/** Copies these paths of a checkout into a new directory, which shares the installed packages of this repository. */
+/** Copies these paths of a checkout into a new directory, which shares the checkout's installed packages. */
 export function copyOf(root: string, paths: readonly string[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'checkout-'));
   for (const path of paths) cpSync(join(root, path), join(folder, path), { recursive: true });
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
   return folder;
 }
 
@@ -46,7 +45,7 @@ export async function reportOf(folder: string, command: string, args: readonly s
 
 /** Runs Jest in a copied checkout. A file that fails outside its tests, such as in an import, is one failed check. */
 export async function runJest(folder: string, args: readonly string[]): Promise<Check[]> {
-  const jest = [join(ROOT, 'node_modules/jest/bin/jest.js'), '--runInBand', '--json', '--outputFile=report.json'];
+  const jest = [join(folder, 'node_modules/jest/bin/jest.js'), '--runInBand', '--json', '--outputFile=report.json'];
   const { testResults } = (await reportOf(folder, process.execPath, [...jest, ...args])) as JestReport;
   return testResults.flatMap(({ name, status, message, assertionResults }) => {
     const file = name.replace(/^.*\/|(\.(quick|gate|full))?\.spec\.ts$/g, '');

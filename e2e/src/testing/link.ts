@@ -108,7 +108,7 @@ export class Link {
   /** Forwards data from one socket to the other, with backpressure. */
   private join(direction: Direction, from: Socket, to: Socket): void {
     const delayed: Buffer[] = [];
-    from.on('data', (chunk) => {
+    from.on('data', (chunk: Buffer) => {
       this.forwarded[direction] += chunk.length;
       if (direction === 'out' && (this.delayMs > 0 || delayed.length > 0)) {
         delayed.push(chunk);

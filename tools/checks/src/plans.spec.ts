@@ -26,7 +26,9 @@ describe('the assignment of test files to test runs', () => {
   it('runs every test file exactly once', () => {
     const { quick, gate } = gatePlanOf(specs, SETTING);
     expect(specs).toContain('tools/checks/src/plans.spec.ts');
-    expect([...specsOf([...quick, ...gate]), ...specsInGroups((group) => group !== 'current-nats')].sort()).toEqual(specs);
+    expect([...specsOf([...quick, ...gate]), ...specsInGroups((group) => group !== 'current-nats')].sort()).toEqual(
+      specs,
+    );
     expect(specsOf([...quick, ...gate])).toEqual(specs.filter((spec) => tierOf(spec) !== 'full'));
   });
 

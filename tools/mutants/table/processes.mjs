@@ -6,7 +6,7 @@ export const PROCESSES = [
     name: 'unnamed-signal-counts-as-success',
     section: '15',
     rule: 'A command that is killed by a real-time signal does not count as a success.',
-    patches: [patch('cli/lock/command-process', '(status ?? 0) & SIGNAL_BITS', '0')],
+    patches: [patch('cli/lock/command-process', 'waitStatus & SIGNAL_BITS', '0')],
     killers: [
       test('cli/ticket/run-command', 'has no known outcome when the command is killed by a signal without a name'),
     ],

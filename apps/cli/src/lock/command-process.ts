@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { type Surroundings } from '../output/output';
-import { launchOf } from './launch';
 import { waitStatusOf } from './process-table';
 
 // Node.js reports exit code 0 for a child that is killed by a signal without a name, such as SIGRTMIN, so a killed
@@ -58,20 +57,38 @@ let idle: Worker | undefined;
  * for the swarm. An unused thread does not keep this process alive.
  */
 export function prepareSpawn(): void {
-  if (idle !== undefined) return;
+  if (idle !== undefined || process.platform === 'win32') return;
   // If the thread fails, `spawnProcess` starts another one and reports its error.
   idle = startWorker().once('error', () => (idle = undefined));
   idle.unref();
 }
 
+function endOf(code: number | null, signal: NodeJS.Signals | null, waitStatus = 0): ProcessEnd {
+  const number = signal === null ? waitStatus & SIGNAL_BITS : constants.signals[signal];
+  return number === 0 ? { exitCode: code ?? 1, isBySignal: false } : { exitCode: 128 + number, isBySignal: true };
+}
+
+/** On Windows, `npx` and all programs that npm installs are batch files, which cross-spawn runs with cmd.exe. */
+async function spawnOnWindows(file: string, args: readonly string[], options: CommandOptions): Promise<CommandProcess> {
+  const { spawn } = await import('cross-spawn');
+  const child = spawn(file, args, { ...options, stdio: [...options.stdio] });
+  const ended = new Promise<ProcessEnd>((resolve) =>
+    child.once('exit', (code, signal) => resolve(endOf(code, signal))),
+  );
+  const { pid } = child;
+  if (pid === undefined) throw (await once(child, 'error'))[0];
+  return { pid, ended };
+}
+
 /** Spawns a process. Rejects with the system error if the process cannot start. */
 export async function spawnProcess(argv: readonly string[], options: CommandOptions): Promise<CommandProcess> {
-  const { command: file, args, options: quoting } = launchOf(argv, options.env);
+  const [file = '', ...args] = argv;
+  if (process.platform === 'win32') return spawnOnWindows(file, args, options);
   const gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const worker = idle ?? startWorker();
   idle = undefined;
   worker.ref();
-  worker.postMessage({ file, args, options: { ...quoting, ...options }, gate });
+  worker.postMessage({ file, args, options, gate });
   const [pid] = (await once(worker, 'message')) as [number];
   let status: number | undefined;
   const readStatus = (): void => {
@@ -84,8 +101,7 @@ export async function spawnProcess(argv: readonly string[], options: CommandOpti
   };
   const ended = once(worker, 'message').then(([message]): ProcessEnd => {
     const { code, signal } = message as { readonly code: number | null; readonly signal: NodeJS.Signals | null };
-    const number = signal === null ? (status ?? 0) & SIGNAL_BITS : constants.signals[signal];
-    return number === 0 ? { exitCode: code ?? 1, isBySignal: false } : { exitCode: 128 + number, isBySignal: true };
+    return endOf(code, signal, status);
   });
   const poll = setInterval(readStatus, POLL_MS);
   process.on('SIGCHLD', readStatus);

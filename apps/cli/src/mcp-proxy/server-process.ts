@@ -1,12 +1,12 @@
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { type ChildProcessByStdio } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type Readable, type Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { stdioUpstream, type Upstream } from '@concordat/agent-tools';
 import { cliMain } from '@concordat/tooling';
+import { spawn } from 'cross-spawn';
 import { notStarted } from '../lock/child';
-import { launchOf } from '../lock/launch';
 import { startSupervisor, type Supervisor } from '../lock/supervisor';
 import { type Surroundings } from '../output/output';
 
@@ -21,14 +21,12 @@ export interface ServerProcess {
 
 /** `spawn` throws some errors and emits others. After either, an open supervisor would keep this process alive. */
 async function spawnServer(
-  argv: readonly string[],
+  [command = '', ...args]: readonly string[],
   env: Surroundings['env'],
   supervisor: Supervisor,
 ): Promise<ChildProcessByStdio<Writable, Readable, null>> {
   try {
-    const { command, args, options } = launchOf(argv, env);
     const child = spawn(command, args, {
-      ...options,
       stdio: ['pipe', 'pipe', 'inherit'],
       env,
       detached: process.platform !== 'win32',
@@ -39,7 +37,7 @@ async function spawnServer(
     return child;
   } catch (thrown) {
     supervisor.close();
-    throw notStarted(argv[0] ?? '', thrown);
+    throw notStarted(command, thrown);
   }
 }
 

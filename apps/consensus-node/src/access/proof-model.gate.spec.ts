@@ -148,7 +148,7 @@ describe('a member under random admissions, revocations, replaced keys and clock
     const cases = [...Object.keys(CODES), ...CACHED.map((each) => `cached, ${each}`)];
     const reached = new Set<string>();
     const missing = (): string[] => cases.filter((each) => !reached.has(each));
-    const histories = fc.sample(fc.noBias(fc.array(steps, { minLength: 40, maxLength: 40 })), 200);
+    const histories = await fc.sample(fc.noBias(fc.array(steps, { minLength: 40, maxLength: 40 })), { numRuns: 200 });
     for (const history of histories) if (missing().length > 0) await run(history, reached);
     expect(missing()).toEqual([]);
   }, 120_000);

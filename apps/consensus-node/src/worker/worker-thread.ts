@@ -40,7 +40,7 @@ export class WorkerThread {
     // The thread must not keep a stopping process alive.
     this.worker.unref();
     this.worker.on('message', (answer: WorkerAnswer) => this.waiting.shift()?.(answer));
-    this.worker.on('error', (error) => this.fail(error.message));
+    this.worker.on('error', (error: Error) => this.fail(error.message));
     this.worker.on('exit', () => this.fail('the thread has ended'));
   }
 

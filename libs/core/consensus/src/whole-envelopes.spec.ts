@@ -11,7 +11,7 @@ import {
   type Millis,
   type Sequence,
 } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Deduplication } from './deduplication';
 import { isExecuted } from './ledger';
 import { envelopeOf, testCommittee, testLedger, type EnvelopeOptions } from './testing/fixtures';
@@ -51,7 +51,7 @@ it('an expired, invalid or duplicate request does not make the other requests in
   expect(outcomesOf(overlapping)).toEqual([decided, decided, duplicate, decided]);
 });
 
-it('the request deduplication table reaches the same state whether nonces are recorded as a range or one by one', () => {
+it('the request deduplication table reaches the same state whether nonces are recorded as a range or one by one', async () => {
   const encoded = (table: Deduplication): Uint8Array => {
     const writer = new Writer();
     table.write(writer);
@@ -69,5 +69,5 @@ it('the request deduplication table reaches the same state whether nonces are re
       expect(encoded(together)).toEqual(encoded(singly));
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -7,8 +7,8 @@ const anyBytes = fc.uint8Array({ maxLength: 70 });
 const plain = (bytes: Uint8Array): number[] => Array.from(bytes);
 
 describe('the hexadecimal codec', () => {
-  it('matches the Node.js encoding, and round-trips', () => {
-    fc.assert(
+  it('matches the Node.js encoding, and round-trips', async () => {
+    await fc.assert(
       fc.property(anyBytes, (bytes) => {
         expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
         expect(plain(fromHex(toHex(bytes)))).toEqual(plain(bytes));
@@ -49,8 +49,8 @@ describe('the base64url codec', () => {
 
   it('uses - and _ for the values 62 and 63', () => expect(toBase64Url(Uint8Array.of(0xfb, 0xff))).toBe('-_8'));
 
-  it('matches the Node.js encoding, and round-trips', () => {
-    fc.assert(
+  it('matches the Node.js encoding, and round-trips', async () => {
+    await fc.assert(
       fc.property(anyBytes, (bytes) => {
         const text = toBase64Url(bytes);
         expect(text).toBe(Buffer.from(bytes).toString('base64url'));
@@ -59,11 +59,11 @@ describe('the base64url codec', () => {
     );
   });
 
-  it('accepts only the canonical encoding', () => {
+  it('accepts only the canonical encoding', async () => {
     const alphabet = fc.constantFrom(
       ...'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_+/= \n'.split(''),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: alphabet, maxLength: 9 }), (text) => {
         let bytes: Uint8Array;
         try {
@@ -85,8 +85,8 @@ describe('the base64url codec', () => {
 });
 
 describe('the ASCII codec', () => {
-  it('round-trips text through bytes', () => {
-    fc.assert(
+  it('round-trips text through bytes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(0x7f), { maxLength: 40 }), (codes) => {
         const text = String.fromCharCode(...codes);
         expect(plain(asciiBytes(text))).toEqual(codes);
@@ -104,8 +104,8 @@ describe('the ASCII codec', () => {
   });
 });
 
-it('concatBytes copies its arguments into a new array', () => {
-  fc.assert(
+it('concatBytes copies its arguments into a new array', async () => {
+  await fc.assert(
     fc.property(fc.array(anyBytes, { maxLength: 5 }), (parts) => {
       const whole = concatBytes(...parts);
       expect(plain(whole)).toEqual(parts.flatMap(plain));
@@ -114,8 +114,8 @@ it('concatBytes copies its arguments into a new array', () => {
   );
 });
 
-it('equalBytes detects any difference in content or length', () => {
-  fc.assert(
+it('equalBytes detects any difference in content or length', async () => {
+  await fc.assert(
     fc.property(anyBytes, anyBytes, fc.nat(), (a, b, place) => {
       expect(equalBytes(a, b)).toBe(Buffer.compare(a, b) === 0);
       expect(equalBytes(a, a.slice())).toBe(true);

@@ -39,19 +39,19 @@ const sha256 = (...parts: (string | Uint8Array)[]): string => {
   return hash.digest('hex');
 };
 
-it('portableHash computes SHA-256', () => {
+it('portableHash computes SHA-256', async () => {
   expect(toHex(portableHash(asciiBytes('abc')))).toBe(
     'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => expect(toHex(portableHash(bytes))).toBe(sha256(bytes))),
   );
 });
 
 it.each(PURPOSES)(
   'every hash input is prefixed with a domain separator that names its purpose (purpose: %s)',
-  (purpose) => {
-    fc.assert(
+  async (purpose) => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 4 }), (parts) => {
         const expected = sha256(`concordat/1 ${purpose}\n`, ...parts);
         expect(purposeDigest(portableHash, purpose, ...parts)).toBe(expected);
@@ -73,8 +73,8 @@ it('NULL_DIGEST and ZERO_DIGEST have their specified values', () => {
   expect(ZERO_DIGEST).toBe(digest('00'.repeat(32)));
 });
 
-it('a digest round-trips through its byte form', () => {
-  fc.assert(
+it('a digest round-trips through its byte form', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (bytes) => {
       const text = digestOfBytes(bytes);
       expect(digest(text)).toBe(text);

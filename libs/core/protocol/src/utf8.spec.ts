@@ -3,8 +3,8 @@ import { fromHex, toHex } from './bytes';
 import { utf8Bytes, utf8Length, utf8Text } from './utf8';
 
 describe('the UTF-8 codec', () => {
-  it('matches the Node.js encoding for any text, and round-trips', () => {
-    fc.assert(
+  it('matches the Node.js encoding for any text, and round-trips', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const bytes = utf8Bytes(text);
         expect(toHex(bytes)).toBe(Buffer.from(text, 'utf8').toString('hex'));

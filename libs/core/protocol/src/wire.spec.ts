@@ -81,8 +81,8 @@ function sizeOf(field: Field): number {
 
 const comparable = (value: unknown): unknown => (value instanceof Uint8Array ? Array.from(value) : value);
 
-it('the binary Reader returns the fields that Writer wrote, for any field order and initial buffer size', () => {
-  fc.assert(
+it('the binary Reader returns the fields that Writer wrote, for any field order and initial buffer size', async () => {
+  await fc.assert(
     fc.property(fc.array(anyField, { maxLength: 20 }), fc.integer({ min: 1, max: 600 }), (fields, hint) => {
       const writer = new Writer(hint);
       for (const field of fields) write(writer, field);
@@ -104,8 +104,8 @@ it('the binary Reader stays within a slice of a larger buffer', () => {
   expect(() => reader.u8()).toThrow(LayoutError);
 });
 
-it('the binary decoder throws on truncated input, and does not read past the end', () => {
-  fc.assert(
+it('the binary decoder throws on truncated input, and does not read past the end', async () => {
+  await fc.assert(
     fc.property(fc.array(anyField, { minLength: 1, maxLength: 5 }), fc.nat(), (fields, place) => {
       const writer = new Writer();
       for (const field of fields) write(writer, field);

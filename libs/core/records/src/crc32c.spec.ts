@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32c } from './crc32c';
 
 const ascii = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0));
@@ -26,8 +26,8 @@ const rows = [
 describe('crc32c', () => {
   it.each(rows)('matches the test vector for $name', ({ bytes, crc }) => expect(crc32c(bytes)).toBe(crc));
 
-  it('matches a reference implementation, also when computed incrementally', () => {
-    fc.assert(
+  it('matches a reference implementation, also when computed incrementally', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 70 }), fc.nat(70), (bytes, cut) => {
         const at = Math.min(cut, bytes.length);
         expect(crc32c(bytes)).toBe(reference(bytes));

@@ -16,7 +16,7 @@ import {
   type Envelope,
   type EnvelopeBody,
 } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeDecision, DURATION_UNKNOWN, encodeDecision, type DecisionRecord } from './decision-record';
 
 // The tests run thousands of cases. The timeout is generous, to allow for busy machines.
@@ -59,13 +59,13 @@ function decision(batch: Batch | undefined, overrides: Partial<DecisionRecord> =
 const BATCH = createBatch(portableHash, millis(1200), [envelope(1n, 2), envelope(9n, 1)]);
 
 describe('the stored record of a committed batch', () => {
-  it('round-trips through its encoding', () => {
+  it('round-trips through its encoding', async () => {
     const shape = fc.record({
       sizes: fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 4 }),
       outcome: fc.nat(4),
       duration: fc.nat(DURATION_UNKNOWN),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(shape, ({ sizes, outcome, duration }) => {
         const batch = createBatch(
           portableHash,

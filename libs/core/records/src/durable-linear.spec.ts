@@ -28,7 +28,7 @@ import {
   type Signed,
   type Statement,
 } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DURABLE_KINDS, encodeDurableRecord, encodeOwnVote } from './durable';
 import { recover, RecoveryError, type RecoveredVotes, type RecoveryOptions } from './durable-recovery';
 import type { LogRecord } from './group';
@@ -185,9 +185,9 @@ describe("recovery of a member's own HotStuff votes from the write-ahead log", (
     expect(recovered(record).votes.map(encodeMessage)).toEqual([encodeMessage(own)]);
   });
 
-  it('keeps only the newest vote of each kind, in any log order', () => {
+  it('keeps only the newest vote of each kind, in any log order', async () => {
     const all = [vote(5, 9), vote(6, 9), vote(7, 8), timeout(4), timeout(8), timeout(6)];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(all, { minLength: all.length }), (shuffled) => {
         const { votes } = recovered(...shuffled.map(encodeOwnVote));
         expect(votes.map(({ kind, view: inView }) => `${kind} ${String(inView)}`).sort()).toEqual([
@@ -257,9 +257,9 @@ describe('recovery from the write-ahead log of HotStuff blocks that a member vot
     expect(recovered(...[...all, ...all.toReversed()].map(votedFor)).proposals).toEqual(all);
   });
 
-  it('drops blocks up to the stable checkpoint, in any log order', () => {
+  it('drops blocks up to the stable checkpoint, in any log order', async () => {
     const records = [proposal(5, 16), proposal(6, 17), proposal(7, 18)].map(votedFor).concat(stableAt(17));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(records, { minLength: records.length }), (shuffled) =>
         expect(recovered(...shuffled).proposals.map(({ view: inView }) => inView)).toEqual([7]),
       ),

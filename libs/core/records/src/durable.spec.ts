@@ -27,7 +27,7 @@ import {
   type Signed,
   type WireLimits,
 } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DURABLE_KINDS, encodeDurableRecord, encodeOwnVote } from './durable';
 import { recover, RecoveryError, type RecoveredVotes } from './durable-recovery';
 import type { LogRecord } from './group';
@@ -240,7 +240,7 @@ describe('write-ahead log records other than votes', () => {
 describe('recovery from the vote log (write-ahead log)', () => {
   it('finds nothing in an empty log', () => expect(recovered()).toEqual(NOTHING));
 
-  it('selects the newest snapshot, checkpoint and prepared certificates, whatever the order of the records', () => {
+  it('selects the newest snapshot, checkpoint and prepared certificates, whatever the order of the records', async () => {
     const records = [
       stateRecord(128, 2),
       stateRecord(64, 1),
@@ -250,7 +250,7 @@ describe('recovery from the vote log (write-ahead log)', () => {
       preparedRecord(preparedAt(200, 2, BATCH)),
       preparedRecord(preparedAt(199, 0)),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(records, { minLength: records.length }), (shuffled) => {
         const found = recovered(...shuffled);
         expect(found.state?.sequence).toBe(128);
@@ -261,7 +261,7 @@ describe('recovery from the vote log (write-ahead log)', () => {
     expect(recovered(stateRecord(64, 1), stateRecord(64, 2)).state?.bytes).toEqual(Uint8Array.of(2));
   });
 
-  it('drops only the records that the stable checkpoint covers, in any log order', () => {
+  it('drops only the records that the stable checkpoint covers, in any log order', async () => {
     const above = [prePrepare(65), vote('prepare', 66), vote('commit', 67), checkpoint(64), viewChange(3), newView(3)];
     const covered = [prePrepare(63), vote('prepare', 64), vote('commit', 1), checkpoint(32)];
     const slotRecords = [
@@ -271,7 +271,7 @@ describe('recovery from the vote log (write-ahead log)', () => {
       preparedRecord(preparedAt(65, 0)),
     ];
     const records = [...covered, ...above].map(encodeOwnVote).concat(slotRecords, stableRecord(64));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(records, { minLength: records.length }), (shuffled) => {
         const found = recovered(...shuffled);
         expect(new Set(found.votes.map((own) => `${own.kind} ${String(own.sequence)}`))).toEqual(
@@ -378,14 +378,14 @@ describe('recovery from the vote log (write-ahead log)', () => {
     }
   });
 
-  it('throws only RecoveryError for randomly corrupted records', () => {
+  it('throws only RecoveryError for randomly corrupted records', async () => {
     const records = [
       ...KINDS.map(({ vote: own }) => encodeOwnVote(own)),
       batchRecord(5),
       stableRecord(64),
       stateRecord(64, 1),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...records), fc.nat(), fc.integer({ min: 1, max: 255 }), (record, place, flip) => {
         const payload = record.payload.slice();
         const at = place % payload.length;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeGroup, decodeGroupHeader, encodeGroup, GROUP_HEADER_BYTES, type GroupPosition } from './group';
 
 // The tests run thousands of cases. The timeout is generous, to allow for busy machines.
@@ -27,8 +27,8 @@ const PLACE: GroupPosition = {
 };
 
 describe('a group of log records that are written to disk together', () => {
-  it('round-trips at any file offset', () => {
-    fc.assert(
+  it('round-trips at any file offset', async () => {
+    await fc.assert(
       fc.property(place, records, fc.nat(9), (header, written, offset) => {
         const bytes = encodeGroup(header, written);
         const file = new Uint8Array(offset + bytes.length + 3);
@@ -81,9 +81,9 @@ describe('a group of log records that are written to disk together', () => {
   });
 });
 
-it('encoding a group of log records overwrites every byte of a reused buffer', () => {
+it('encoding a group of log records overwrites every byte of a reused buffer', async () => {
   const reused = (length: number): Uint8Array => new Uint8Array(length + 3).fill(0xff).subarray(3);
-  fc.assert(
+  await fc.assert(
     fc.property(place, records, (position, group) => {
       expect(encodeGroup(position, group, reused)).toEqual(encodeGroup(position, group));
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeGroup, GROUP_HEADER_BYTES, type GroupPosition, type LogRecord } from './group';
 import { scanSegment } from './scan';
 
@@ -147,9 +147,9 @@ describe('scanning a log file for checksummed groups of records', () => {
     expect(scanSegment(hostile, { segment: SEGMENT })).toMatchObject({ verdict: 'torn-tail', validBytes: 0 });
   });
 
-  it('never throws on random damage, and returns only the intact prefix of the records', () => {
+  it('never throws on random damage, and returns only the intact prefix of the records', async () => {
     const edit = fc.record({ at: fc.nat(FILE.bytes.length - 1), value: fc.nat(255) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 12 }), fc.nat(FILE.bytes.length), (edits, length) => {
         const damaged = FILE.bytes.slice();
         for (const { at, value } of edits) damaged[at] = value;

@@ -1,10 +1,10 @@
 import { memberIndex } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FairQueue, Fifo } from './queues';
 
 describe('Fifo', () => {
-  it('returns items in insertion order for any mix of push and shift', () => {
-    fc.assert(
+  it('returns items in insertion order for any mix of push and shift', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.constant('take' as const), fc.nat(2000)), { maxLength: 40 }), (moves) => {
         const fifo = new Fifo<number>();
         const model: number[] = [];
@@ -56,12 +56,12 @@ describe('a fair queue for messages from several members', () => {
     expect(queue.push(memberIndex(0), 'again', 10)).toBe(true);
   });
 
-  it('never exceeds its limits, and never loses an accepted item', () => {
+  it('never exceeds its limits, and never loses an accepted item', async () => {
     const move = fc.oneof(
       fc.constant(undefined),
       fc.record({ member: fc.nat(3), bytes: fc.integer({ min: 1, max: 6 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(move, { maxLength: 100 }), (moves) => {
         const queue = new FairQueue<{ member: number; bytes: number }>(() => ({ itemsMax: 4, bytesMax: 12 }));
         const held = new Map<number, { member: number; bytes: number }[]>([0, 1, 2, 3].map((member) => [member, []]));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type Hash } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LogChain, readEntry } from './chain';
 import type { LogEvent } from './entry';
 import { decision, headOf, logOf, NOW } from './testing/log';
@@ -47,7 +47,7 @@ describe('audit log verification', () => {
     expect(verifyLog(hash, texts, heads)).toEqual({ holds: true, size: 9, root: heads[8]?.root });
   });
 
-  it('detects all of 10,000 random modifications, given one earlier size and Merkle root of the log', () => {
+  it('detects all of 10,000 random modifications, given one earlier size and Merkle root of the log', async () => {
     const found = new Map<string, number>();
     const tampering = fc.record({
       kind: fc.constantFrom(...KINDS),
@@ -59,7 +59,7 @@ describe('audit log verification', () => {
       // An outsider can only edit the file. An insider has the keys, and can also rebuild the hash chain.
       insider: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(tampering, ({ kind, count, insider, ...draws }) => {
         const { chain, texts } = logs[count]!;
         const size = 2 + (draws.known % (count - 1));

@@ -1,5 +1,5 @@
 import type { Millis } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { BallotVoter, TagCap } from './electorate';
 import { ballotOutcome, countChoices, countSecretly, MOTION_CHOICES, type VoterChoice } from './outcome';
 import type { BallotQuestion } from './question';
@@ -137,8 +137,8 @@ describe('the computed voting weights and outcomes of polls', () => {
     votes: fc.array(fc.integer({ min: -1, max: 3 }), { minLength: 9, maxLength: 9 }),
   });
 
-  it('match a naive reference implementation for random voters, caps, rules and votes', () => {
-    fc.assert(
+  it('match a naive reference implementation for random voters, caps, rules and votes', async () => {
+    await fc.assert(
       fc.property(scene, ({ voters: who, rule: name, votes, ...more }) => {
         const question = questionOf(
           who.map((each, at) => voterOf(at, each as Omit<BallotVoter, 'key'>)),

@@ -1,7 +1,7 @@
 import { digest, toHex } from '@concordat/protocol';
 import { ristretto255 } from '@noble/curves/ed25519.js';
 import { sha512 } from '@noble/hashes/sha2.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { makeDealing } from './dealing';
 import { blsGroup, integerOf, ristrettoGroup } from './group';
 import { createKeyInstance } from './instance';
@@ -25,13 +25,13 @@ describe('a secret key shared with threshold t', () => {
   const sizes = [4, 5, 6, 7, 8, 9, 10].flatMap((n) =>
     Array.from({ length: Math.floor((n - 1) / 3) + 1 }, (_, f) => ({ n, f })),
   );
-  it.each(sizes)('for n = $n, f = $f is reconstructed from any t shares, but not from t - 1', ({ n, f }) => {
+  it.each(sizes)('for n = $n, f = $f is reconstructed from any t shares, but not from t - 1', async ({ n, f }) => {
     const threshold = Math.floor((n + f) / 2) + 1;
     const { key, shares } = keyOf(instanceFor(G, n, f, threshold));
     const values = shares.map((share) => ({ index: share.index, value: share.reveal() }));
     const secret = secretOf(values.slice(0, threshold), G.order);
     expect(G.equal(G.scale(G.base, secret), key.publicKey)).toBe(true);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(values, { minLength: threshold, maxLength: threshold }), (some) => {
         expect(secretOf(some, G.order)).toBe(secret);
         expect(secretOf(some.slice(1), G.order)).not.toBe(secret);
@@ -85,9 +85,9 @@ describe("distributed key generation from dealings (each member's encrypted secr
     expect(new KeyGeneration(instance).onDealing(1, bls)).toMatchObject({ code: 'wrong_kind' });
   });
 
-  it('rejects a corrupt dealing without throwing', () => {
+  it('rejects a corrupt dealing without throwing', async () => {
     const bytes = dealt(1);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const damaged = bytes.slice();
         damaged[at] = (damaged[at] ?? 0) ^ flip;

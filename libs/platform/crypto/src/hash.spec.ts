@@ -2,8 +2,8 @@ import { portableHash } from '@concordat/protocol';
 import * as fc from 'fast-check';
 import { nativeHash } from './hash';
 
-it('the native hash function returns the same digest as the JavaScript one, in a Uint8Array that shares no memory', () => {
-  fc.assert(
+it('the native hash function returns the same digest as the JavaScript one, in a Uint8Array that shares no memory', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       const hash = nativeHash(bytes);
       expect(hash).toEqual(portableHash(bytes));
@@ -13,8 +13,8 @@ it('the native hash function returns the same digest as the JavaScript one, in a
   );
 });
 
-it('hashing several parts equals hashing their concatenation', () => {
-  fc.assert(
+it('hashing several parts equals hashing their concatenation', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 3000 }), { maxLength: 4 }), (parts) => {
       const whole = Uint8Array.from(parts.flatMap((part) => [...part]));
       expect(nativeHash(...parts)).toEqual(portableHash(whole));

@@ -96,13 +96,13 @@ describe('message verification', () => {
     },
   );
 
-  it('never throws on random bytes, and accepts them only if they are the canonical encoding of a message', () => {
+  it('never throws on random bytes, and accepts them only if they are the canonical encoding of a message', async () => {
     const valid = said.map(({ message }) => encodeMessage(message));
     const junk = fc.uint8Array({ maxLength: 400 });
     const spliced = fc
       .tuple(fc.constantFrom(...valid), fc.nat(2000), junk)
       .map(([bytes, at, tail]) => Uint8Array.from([...bytes.subarray(0, at), ...tail]));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(junk, spliced),
         fc.constantFrom(swarm.messageVerifier(), linear.messageVerifier()),
@@ -117,8 +117,8 @@ describe('message verification', () => {
     );
   });
 
-  it('rejects a random payload signed by a member, without throwing', () => {
-    fc.assert(
+  it('rejects a random payload signed by a member, without throwing', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...said), fc.uint8Array({ minLength: 1, maxLength: 300 }), (one, payload) => {
         const { kind, by, opener: messageVerifier } = one;
         const { sender, view } = one.message;

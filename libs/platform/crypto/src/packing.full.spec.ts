@@ -140,9 +140,9 @@ describe('message decompression', () => {
     expect(codeOf(swarm.messageVerifier({ admit }).verify(bytes))).toBe('redundant');
   });
 
-  it('never outputs more bytes than the message declares, and does not throw on random input', () => {
+  it('never outputs more bytes than the message declares, and does not throw on random input', async () => {
     expect(inflate(bomb, 1000)).toBeUndefined();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 1, max: 4096 }), (bytes, length) => {
         const inflated = inflate(bytes, length);
         expect(inflated === undefined || inflated.length === length).toBe(true);
@@ -152,8 +152,8 @@ describe('message decompression', () => {
     );
   });
 
-  it('returns the original bytes as a plain Uint8Array', () => {
-    fc.assert(
+  it('returns the original bytes as a plain Uint8Array', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 5000 }), (bytes) => {
         const inflated = inflate(deflate(bytes), bytes.length);
         expect(inflated).toEqual(bytes);

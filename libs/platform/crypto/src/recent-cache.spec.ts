@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { RecentCache } from './recent-cache';
 
 describe('the cache of recently used entries', () => {
-  it('never exceeds its capacity under random reads and writes', () => {
-    fc.assert(
+  it('never exceeds its capacity under random reads and writes', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 9 }), fc.array(fc.tuple(fc.boolean(), fc.nat(20))), (max, steps) => {
         const cache = new RecentCache<number>(max);
         for (const [write, key] of steps) {

@@ -1,4 +1,4 @@
-import { constants, createPublicKey, generateKeyPairSync, sign, type RSAPSSKeyPairKeyObjectOptions } from 'node:crypto';
+import { constants, createPublicKey, generateKeyPairSync, sign } from 'node:crypto';
 import { createRsaPssSuite } from './rsa-pss';
 import { isPortableRsaPssSignature } from './rsa-pss-portable';
 
@@ -95,13 +95,12 @@ describe('the RSA-PSS signature scheme with 2048-bit keys', () => {
     expect(verify(key, message, signature)).toBe(false);
   });
 
-  const pss: RSAPSSKeyPairKeyObjectOptions = { modulusLength: 2048 };
   const keys = [
     { name: 'a modulus of 2047 bits', key: spki(rsa(2047).publicKey) },
     { name: 'a modulus of 2056 bits', key: spki(rsa(2056).publicKey) },
     { name: 'exponent 65539', key: spki(rsa(2048, 65539).publicKey) },
     { name: 'exponent 3', key: spki(rsa(2048, 3).publicKey) },
-    { name: 'an RSASSA-PSS key', key: spki(generateKeyPairSync('rsa-pss', pss).publicKey) },
+    { name: 'an RSASSA-PSS key', key: spki(generateKeyPairSync('rsa-pss', { modulusLength: 2048 }).publicKey) },
     { name: 'an Ed25519 key', key: spki(generateKeyPairSync('ed25519').publicKey) },
     { name: 'a byte after the end', key: Uint8Array.from([...publicKey, 0]) },
     { name: 'another encoding of the same key', key: otherEncoding },

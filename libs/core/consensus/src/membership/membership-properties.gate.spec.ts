@@ -126,9 +126,9 @@ const schedule = fc
 const stateOf = (membership: Membership): string =>
   `${toHex(writtenBy(membership))} ${membership.next === undefined ? '' : toHex(encodeEpochTable(membership.next))}`;
 
-it('the random generator yields at least 10 accepted membership operations of each kind', () => {
+it('the random generator yields at least 10 accepted membership operations of each kind', async () => {
   const accepted = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(schedule, ({ table, events }) => {
       let membership = membershipOf(table);
       for (const event of events) {
@@ -146,8 +146,8 @@ it('the random generator yields at least 10 accepted membership operations of ea
   expect([seldom, accepted]).toEqual([[], accepted]);
 });
 
-it('two members reach the same membership results and state, even if one restarts at any point', () => {
-  fc.assert(
+it('two members reach the same membership results and state, even if one restarts at any point', async () => {
+  await fc.assert(
     fc.property(schedule, fc.nat(40), ({ table, events }, restartAt) => {
       let [one, other] = [membershipOf(table), membershipOf(table)];
       let current = table;
@@ -167,8 +167,8 @@ it('two members reach the same membership results and state, even if one restart
   );
 });
 
-it('after random membership operations, the configuration of the next epoch is valid, with n >= 3f + 1 and at most f members excluded from voting', () => {
-  fc.assert(
+it('after random membership operations, the configuration of the next epoch is valid, with n >= 3f + 1 and at most f members excluded from voting', async () => {
+  await fc.assert(
     fc.property(schedule, ({ table, events }) => {
       let membership = membershipOf(table);
       let current = table;
@@ -199,8 +199,8 @@ it('after random membership operations, the configuration of the next epoch is v
   );
 });
 
-it('a replayed membership request never changes the state, in the same or a later epoch', () => {
-  fc.assert(
+it('a replayed membership request never changes the state, in the same or a later epoch', async () => {
+  await fc.assert(
     fc.property(schedule, ({ table, events }) => {
       let membership = membershipOf(table);
       const executed: Step[] = [];

@@ -51,8 +51,8 @@ describe("voting weights derived from members' reputation scores", () => {
       fc.record({ reputations: fc.constant(reputations), f: fc.nat(faultsTolerated(reputations.length)) }),
     );
 
-  it('always allow a quorum, and never give a member less weight than one with a lower score', () => {
-    fc.assert(
+  it('always allow a quorum, and never give a member less weight than one with a lower score', async () => {
+    await fc.assert(
       fc.property(committee, ({ reputations, f }) => {
         const weights = weightsByReputation(reputations, f);
         expect(quorumByWeight(weights, f)).toBeGreaterThan(0);
@@ -66,8 +66,8 @@ describe("voting weights derived from members' reputation scores", () => {
     );
   });
 
-  it('are capped no more than needed to keep the f heaviest members below a third of the total weight', () => {
-    fc.assert(
+  it('are capped no more than needed to keep the f heaviest members below a third of the total weight', async () => {
+    await fc.assert(
       fc.property(committee, ({ reputations, f }) => {
         const raw = reputations.map((reputation) => Math.max(1, Math.floor(reputation / 10_000)));
         const weights = weightsByReputation(reputations, f);
@@ -94,9 +94,9 @@ describe("a member's reputation (a moving average of behaviour scores, stored in
     ['does not fall from one millionth to 0', 1, 0, 1],
   ])('%s', (_, old, score, after) => expect(reputationAfter(old, score)).toBe(after));
 
-  it('stays between its old value and the new score', () => {
+  it('stays between its old value and the new score', async () => {
     const value = fc.integer({ min: 0, max: REPUTATION_ONE });
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (old, score) => {
         const after = reputationAfter(old, score);
         expect(Number.isSafeInteger(after)).toBe(true);

@@ -298,9 +298,9 @@ describe('weighted quorums', () => {
     );
   });
 
-  it('need at most two thirds of the total weight, if that total is divisible by three', () => {
+  it('need at most two thirds of the total weight, if that total is divisible by three', async () => {
     const weights = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(weights, fc.nat(3), (chosen, f) => {
         const faulty = chosen
           .toSorted((a, b) => b - a)
@@ -358,10 +358,10 @@ describe('the quorum certificate verifier', () => {
   });
 });
 
-it('a commit certificate is rejected if one bit is flipped in any signature', () => {
+it('a commit certificate is rejected if one bit is flipped in any signature', async () => {
   const certificate = swarm.commitCertificate(slot, [0, 2, 3]);
   const listed = listedSignatures(certificate.signatures);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2), fc.nat(63), fc.nat(7), (which, byte, bit) => {
       const vote = listed[which]!;
       const signature = vote.signature.with(byte, vote.signature[byte]! ^ (1 << bit));

@@ -311,9 +311,9 @@ describe('Committee (the voting members of one epoch)', () => {
 
   const someMembers = fc.array(fc.nat(9), { maxLength: 14 }) as fc.Arbitrary<MemberIndex[]>;
 
-  it('ignores duplicates and non-members when it counts toward a quorum', () => {
+  it('ignores duplicates and non-members when it counts toward a quorum', async () => {
     const { committee } = createSwarm({ n: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(someMembers, (members) => {
         const distinct = new Set(members.filter((member) => member < 7)).size;
         expect(committee.weightOf(members)).toBe(distinct);
@@ -323,14 +323,14 @@ describe('Committee (the voting members of one epoch)', () => {
     );
   });
 
-  it('uses weights for quorums, but the member count for the f + 1 threshold', () => {
+  it('uses weights for quorums, but the member count for the f + 1 threshold', async () => {
     const weights = [5, 5, 4, 3, 3, 2, 2];
     const { committee } = createSwarm({ weights, table: { f: 1 } });
     // Use f = 1. With f = 2, the two heaviest members could be faulty. Their combined weight of 10 is not below a third
     // of the total weight of 24.
     expect(committee.f).toBe(1);
     expect(committee.quorumWeight).toBe(15);
-    fc.assert(
+    await fc.assert(
       fc.property(someMembers, (members) => {
         const distinct = [...new Set(members)].filter((member) => member < 7);
         const weight = distinct.reduce<number>((sum, member) => sum + weights[member]!, 0);

@@ -41,7 +41,7 @@ const membersOf = (n: number): TableOptions['members'] =>
 
 it('a genesis (initial cluster configuration) round-trips through JSON', () => expect(reread(json())).toEqual(genesis));
 
-it('a random genesis (initial cluster configuration) round-trips through JSON and keeps its cluster id', () => {
+it('a random genesis (initial cluster configuration) round-trips through JSON and keeps its cluster id', async () => {
   const anyGenesis = fc
     .record({
       n: fc.integer({ min: 1, max: 12 }),
@@ -60,7 +60,7 @@ it('a random genesis (initial cluster configuration) round-trips through JSON an
         table: createEpochTable({ members: membersOf(n), windowSize, ...chosen }),
       };
     });
-  fc.assert(
+  await fc.assert(
     fc.property(anyGenesis, (any) => {
       const again = reread(genesisToJson(any));
       expect(again).toEqual(any);

@@ -123,8 +123,8 @@ const anyTable = anyWeights.chain((weights) =>
 );
 
 describe('the weighted quorum calculation', () => {
-  it('takes the f heaviest members as the worst case for faulty weight', () => {
-    fc.assert(
+  it('takes the f heaviest members as the worst case for faulty weight', async () => {
+    await fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
         let greatest = 0;
         for (let set = 0; set < 1 << weights.length; set++)
@@ -135,9 +135,9 @@ describe('the weighted quorum calculation', () => {
     );
   });
 
-  it('throws if and only if the f heaviest members hold at least a third of the total weight', () => {
+  it('throws if and only if the f heaviest members hold at least a third of the total weight', async () => {
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
         const total = weights.reduce((sum, weight) => sum + weight, 0);
         if (3 * faultyWeightMax(weights, f) < total) {
@@ -151,9 +151,9 @@ describe('the weighted quorum calculation', () => {
     expect(refused).toBeGreaterThan(20);
   });
 
-  it('ensures that any two quorums share an honest member, and that a quorum remains when any f members fail', () => {
+  it('ensures that any two quorums share an honest member, and that a quorum remains when any f members fail', async () => {
     let tables = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
         const total = weights.reduce((sum, weight) => sum + weight, 0);
         const faulty = faultyWeightMax(weights, f);

@@ -93,9 +93,9 @@ it('canonicalJson treats empty and numeric keys, __proto__ and toJSON as ordinar
   expect(canonicalJson(JSON.parse(`[${item},${item}]`))).toBe(`[${item},${item}]`);
 });
 
-it('canonicalJson round-trips, and returns the same text for any key order', () => {
+it('canonicalJson round-trips, and returns the same text for any key order', async () => {
   const json = fc.jsonValue({ stringUnit: 'binary' });
-  fc.assert(
+  await fc.assert(
     fc.property(json, (value) => {
       const canonical = canonicalJson(value);
       const again: unknown = JSON.parse(canonical);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findJsonSyntaxError, notJsonMessage } from './json-syntax';
 
 function isJson(text: string): boolean {
@@ -33,7 +33,7 @@ describe('the location of a JSON syntax error', () => {
     expect(notJsonMessage(text)).toBe(`not JSON: ${message}`);
   });
 
-  it('is found for exactly the texts that JSON.parse rejects', () => {
+  it('is found for exactly the texts that JSON.parse rejects', async () => {
     const inserted = fc.constantFrom('', ...Array.from('{}[],:"\\ \n\t0-1.eEu/tx\u00a0'));
     const edited = fc
       .tuple(fc.json({ maxDepth: 3 }), fc.nat(), fc.nat(2), inserted)
@@ -44,6 +44,6 @@ describe('the location of a JSON syntax error', () => {
     const agrees = fc.property(edited, (text) => {
       expect(findJsonSyntaxError(text) === undefined).toBe(isJson(text));
     });
-    fc.assert(agrees, { seed: 1, numRuns: 3_000 });
+    await fc.assert(agrees, { seed: 1, numRuns: 3_000 });
   });
 });

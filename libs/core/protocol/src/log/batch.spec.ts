@@ -39,8 +39,8 @@ const batchOf = (...sizes: number[]): Batch =>
   );
 const anySizes = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1, maxLength: 12 });
 
-it('a batch of requests round-trips through its encoding', () => {
-  fc.assert(
+it('a batch of requests round-trips through its encoding', async () => {
+  await fc.assert(
     fc.property(anySizes, (sizes) => {
       const batch = batchOf(...sizes);
       expect(decode(encodeBatch(batch))).toEqual(batch);
@@ -138,8 +138,8 @@ describe('the decoder for batches of requests', () => {
     expect(decode(bytes, exact)).toEqual(batch);
   });
 
-  it('throws nothing but its malformed-input error on random bytes', () => {
-    fc.assert(
+  it('throws nothing but its malformed-input error on random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(bytes.length), (junk, cut) => {
         const any = Uint8Array.of(...bytes.subarray(0, cut), ...junk);
         try {
@@ -154,8 +154,8 @@ describe('the decoder for batches of requests', () => {
 });
 
 describe('Merkle proofs that a batch includes an envelope (signed group of requests)', () => {
-  it('are valid only for the right envelope, index and batch', () => {
-    fc.assert(
+  it('are valid only for the right envelope, index and batch', async () => {
+    await fc.assert(
       fc.property(anySizes, fc.nat(), (sizes, place) => {
         const batch = batchOf(...sizes);
         const index = place % sizes.length;

@@ -62,11 +62,11 @@ it('a Merkle range proof can be built only for a subtree-aligned range, and fail
   expect(subtrees).toBeGreaterThan(40);
 });
 
-it('a Merkle consistency proof is rejected if it has a changed, missing or extra hash', () => {
+it('a Merkle consistency proof is rejected if it has a changed, missing or extra hash', async () => {
   const sizes = fc
     .integer({ min: 2, max: 70 })
     .chain((count) => fc.tuple(fc.integer({ min: 1, max: count - 1 }), fc.constant(count)));
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.nat(), fc.nat(31), ([end, count], place, byte) => {
       const honest = claim(0, end, count);
       const { proof, part, whole } = honest;

@@ -71,9 +71,9 @@ it('a Merkle path is valid only for its own leaf and index', () => {
   }
 });
 
-it('rejects a Merkle path with a changed, missing or extra hash', () => {
+it('rejects a Merkle path with a changed, missing or extra hash', async () => {
   const anyTree = fc.integer({ min: 2, max: 60 }).chain((count) => fc.tuple(fc.constant(count), fc.nat(count - 1)));
-  fc.assert(
+  await fc.assert(
     fc.property(anyTree, fc.nat(), fc.nat(31), (tree, place, byte) => {
       const [count, index] = tree;
       const leaves = leavesOf(count);

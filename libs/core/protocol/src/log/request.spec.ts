@@ -61,8 +61,8 @@ const anyBody: fc.Arbitrary<EnvelopeBody> = fc.record({
   requests: fc.array(anyRequest, { minLength: 1, maxLength: 6 }),
 });
 
-it('an envelope (signed group of requests) round-trips through its encoding', () => {
-  fc.assert(
+it('an envelope (signed group of requests) round-trips through its encoding', async () => {
+  await fc.assert(
     fc.property(anyBody, fc.uint8Array({ maxLength: 512 }), (body, signature) => {
       const envelope = sealed(body, signature);
       expect(decode(envelope.bytes)).toEqual(envelope);
@@ -71,8 +71,8 @@ it('an envelope (signed group of requests) round-trips through its encoding', ()
   );
 });
 
-it('a decoded request bundle reports its request count, categories, highest priority, deadline range and common submitter', () => {
-  fc.assert(
+it('a decoded request bundle reports its request count, categories, highest priority, deadline range and common submitter', async () => {
+  await fc.assert(
     fc.property(anyBody, (body) => {
       const { requests } = body;
       const deadlines = requests.map(({ expiresAt }) => expiresAt);
@@ -250,8 +250,8 @@ describe('the decoder for envelopes (signed groups of requests)', () => {
     );
   });
 
-  it('throws nothing but its malformed-input error on random bytes', () => {
-    fc.assert(
+  it('throws nothing but its malformed-input error on random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), fc.boolean(), (junk, headed) => {
         const any = headed ? Uint8Array.of(1, 2, 2, 0x6e, 0x31, ...junk) : junk;
         try {
@@ -285,8 +285,8 @@ describe('encoding the body of an envelope (signed group of requests)', () => {
 });
 
 describe('the text format of request ids', () => {
-  it('gives each request a unique id, which parses back to the signer and nonce', () => {
-    fc.assert(
+  it('gives each request a unique id, which parses back to the signer and nonce', async () => {
+    await fc.assert(
       fc.property(anyBody, (body) => {
         const envelope = sealed(body);
         const ids = body.requests.map((_, index) => proposalId(envelope, index));
@@ -300,9 +300,9 @@ describe('the text format of request ids', () => {
     );
   });
 
-  it('accepts only the canonical form of an id', () => {
+  it('accepts only the canonical form of an id', async () => {
     const piece = fc.stringMatching(/^(?:[a-z0]{0,3}|[0-9]{0,21})$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { minLength: 1, maxLength: 4 }), (pieces) => {
         const text = pieces.join(':');
         const key = parseProposalId(text);

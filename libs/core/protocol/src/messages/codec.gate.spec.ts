@@ -511,7 +511,7 @@ describe('the consensus message decoder under fuzzing', () => {
   const valid = samples.map(({ message }) => encodeMessage(message));
   const junk = fc.uint8Array({ maxLength: 300 });
 
-  it('never throws, returns only known rejection codes, and accepts only canonical bytes', () => {
+  it('never throws, returns only known rejection codes, and accepts only canonical bytes', async () => {
     const spliced = fc
       .tuple(fc.constantFrom(...valid), fc.nat(2000), junk)
       .map(([bytes, at, tail]) => Uint8Array.from([...bytes.subarray(0, at), ...tail]));
@@ -521,7 +521,7 @@ describe('the consensus message decoder under fuzzing', () => {
     const headed = fc
       .tuple(fc.integer({ min: 1, max: kinds.length }), junk)
       .map(([kind, tail]) => Uint8Array.from([WIRE_VERSION, kind, ...new Array<number>(7).fill(0), ...tail]));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(junk, spliced, replaced, headed), fc.constantFrom(swarm, linear), (bytes, by) => {
         const read = open(bytes, by.limits);
         if (isRejection(read)) expect(REJECTION_CODES).toContain(read.code);
@@ -531,7 +531,7 @@ describe('the consensus message decoder under fuzzing', () => {
     );
   });
 
-  it('accepts a mutated payload only if it is canonically encoded, even when its digest matches', () => {
+  it('accepts a mutated payload only if it is canonically encoded, even when its digest matches', async () => {
     const payloads = samples.map(({ message }) => [message, encodePayload(message)] as const);
     const mangled = fc
       .tuple(fc.constantFrom(...payloads), fc.nat(800), fc.nat(40), junk, fc.boolean())
@@ -543,7 +543,7 @@ describe('the consensus message decoder under fuzzing', () => {
           ...(keep ? payload.subarray(at + length) : []),
         ]),
       }));
-    fc.assert(
+    await fc.assert(
       fc.property(mangled, fc.constantFrom(swarm, linear), ({ message, payload }, by) => {
         const read = openPayload(message, payload, by.limits);
         if (isRejection(read)) expect(['malformed', 'bad_digest']).toContain(read.code);

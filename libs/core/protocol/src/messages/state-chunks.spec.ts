@@ -28,8 +28,8 @@ describe('verification of a state transfer chunk', () => {
   const verify = (index: number, chunk: Uint8Array, path = tree.path(index), shape = tree.shape): boolean =>
     verifyStateChunk(portableHash, shape, index, chunk, path);
 
-  it('rejects a chunk with any byte changed', () =>
-    fc.assert(
+  it('rejects a chunk with any byte changed', async () =>
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 4 }), fc.nat(), fc.integer({ min: 1, max: 255 }), (index, at, bits) => {
         const chunk = tree.chunk(index).slice();
         const place = at % chunk.length;

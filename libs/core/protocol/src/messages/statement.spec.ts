@@ -50,9 +50,9 @@ it('a statement (the signed header of a consensus message) has the 145-byte layo
   );
 });
 
-it('the bytes to sign are equal only for equal message headers and signing domains', () => {
+it('the bytes to sign are equal only for equal message headers and signing domains', async () => {
   let equal = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyDomain, anyStatement, anyDomain, anyStatement, (domainA, a, domainB, b) => {
       const same = JSON.stringify([domainA, a]) === JSON.stringify([domainB, b]);
       if (same) equal++;
@@ -94,8 +94,8 @@ it('the signed bytes of an envelope (group of requests) cover the cluster id and
   expect(toHex(envelopeSigningBytes(domain.swarmId, fromHex(someDigest('other'))))).not.toBe(toHex(bytes));
 });
 
-it('the signed bytes of a consensus message and of a group of requests are never a prefix of each other', () => {
-  fc.assert(
+it('the signed bytes of a consensus message and of a group of requests are never a prefix of each other', async () => {
+  await fc.assert(
     fc.property(anyDomain, anyStatement, anyDigest, (at, said, body) => {
       const envelope = toHex(envelopeSigningBytes(at.swarmId, fromHex(body)));
       const vote = toHex(statementBytes(at, said));

@@ -209,7 +209,7 @@ describe("parsing a request to change the cluster's membership or configuration"
     ['two approvals from one key', approvals(good, { ...good, signature: 'BBBB' }), 'approvals[1].key: appears twice'],
   ])('rejects %s', (_, value, reason) => expect(verdict(value)).toBe(reason));
 
-  it('never throws on random bytes, and re-encodes accepted input as canonical JSON', () => {
+  it('never throws on random bytes, and re-encodes accepted input as canonical JSON', async () => {
     const [least] = OPERATIONS.map((each) => approvedBy(each, 'root'));
     const mutated = fc
       .record({ base: fc.constantFrom(...OPERATIONS), at: fc.nat(400), byte: fc.nat(255), cut: fc.boolean() })
@@ -219,7 +219,7 @@ describe("parsing a request to change the cluster's membership or configuration"
         bytes[place] = byte;
         return cut ? bytes.subarray(0, place) : bytes;
       });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 60 }), fc.constant(least!)), (value) => {
         const read = parseSystemRequest(value);
         if (isRefusal(read)) expect(read.refused).not.toBe('');

@@ -3,7 +3,11 @@ import * as fc from 'fast-check';
 import { run2 } from '../testing/programs';
 
 const REFUSED = 'refused';
-const sample = <T>(arbitrary: fc.Arbitrary<T>): T[] => fc.sample(arbitrary, { seed: 67, numRuns: 500 });
+/** Resolves with generated inputs, followed by the given ones. */
+const sample = async <T>(arbitrary: fc.Arbitrary<T>, ...more: T[]): Promise<T[]> => [
+  ...(await fc.sample(arbitrary, { seed: 67, numRuns: 500 })),
+  ...more,
+];
 const textOf = (...units: string[]): fc.Arbitrary<string> => fc.string({ unit: fc.constantFrom(...units) });
 const joined = (...parts: string[][]): fc.Arbitrary<string> =>
   fc.tuple(...parts.map((part) => fc.constantFrom(...part))).map((each) => each.join(''));
@@ -25,7 +29,7 @@ function compare(expression: string, inputs: readonly unknown[]): number {
   return rows.length - answered.length;
 }
 
-const TEXTS = sample(textOf('a', '%', '\0', 'é', '€', '😀', '\ud800', '\udc00', '\ufeff'));
+const TEXTS = textOf('a', '%', '\0', 'é', '€', '😀', '\ud800', '\udc00', '\ufeff');
 const BYTE_GROUPS = [
   '00',
   '25',
@@ -47,41 +51,38 @@ const BYTE_GROUPS = [
   'efbfbd',
   'f09080',
 ];
-const BYTES = sample(textOf(...BYTE_GROUPS)).map((hex) => [...Buffer.from(hex, 'hex')]);
+const BYTES = textOf(...BYTE_GROUPS).map((hex) => [...Buffer.from(hex, 'hex')]);
 const BIG_INTEGERS = fc
   .tuple(fc.bigInt(-5n, 5n), fc.constantFrom(0n, 31n, 32n, 63n, 127n))
   .map(([factor, shift]) => String(factor << shift));
 
 describe('the globals of version 2', () => {
-  it.each<[string, readonly unknown[]]>([
-    ['btoa(input)', [...sample(textOf('a', '\0', '\xff', '~')), '€', null, 12]],
-    ['atob(input)', [...sample(textOf('A', 'z', '9', '+', '/', 'QQ', '=', ' ')), 'YQ-_', 'é', null]],
-    ['...new TextEncoder().encode(input)', [...TEXTS, '\ud800\ud800', null, 1]],
+  it.each<[string, fc.Arbitrary<unknown>, ...unknown[]]>([
+    ['btoa(input)', textOf('a', '\0', '\xff', '~'), '€', null, 12],
+    ['atob(input)', textOf('A', 'z', '9', '+', '/', 'QQ', '=', ' '), 'YQ-_', 'é', null],
+    ['...new TextEncoder().encode(input)', TEXTS, '\ud800\ud800', null, 1],
     ['new TextEncoder().encodeInto(input, input = new Uint8Array(7)), ...input', TEXTS],
     ['new TextDecoder().decode(Uint8Array.from(input).subarray(1))', BYTES],
     ["new TextDecoder('UTF8', { fatal: true, ignoreBOM: true }).decode(Uint8Array.from(input).buffer)", BYTES],
-    ['JSON.stringify(structuredClone(JSON.parse(input)))', [...sample(fc.json()), '{"__proto__":{"a":1}}']],
-    [
-      "input.normalize('NFKD'), input.normalize(), input.toLocaleUpperCase()",
-      sample(textOf('ǆ', 'e', '\u0301', 'ß', '한')),
-    ],
+    ['JSON.stringify(structuredClone(JSON.parse(input)))', fc.json(), '{"__proto__":{"a":1}}'],
+    ["input.normalize('NFKD'), input.normalize(), input.toLocaleUpperCase()", textOf('ǆ', 'e', '\u0301', 'ß', '한')],
     [
       "...['toString', 'toUTCString', 'toDateString', 'toJSON'].map((f) => new Date(input)[f]()).map((text) => [text, Date.parse(text)])",
-      sample(fc.integer({ min: -3e13, max: 3e14 })),
+      fc.integer({ min: -3e13, max: 3e14 }),
     ],
-  ])('compute %s as Node.js does', (expression, inputs) => {
-    expect(compare(expression, inputs)).toBe(0);
+  ])('compute %s as Node.js does', async (expression, arbitrary, ...more) => {
+    expect(compare(expression, await sample(arbitrary, ...more))).toBe(0);
   });
 
-  it('wrap a BigInt as Node.js does', () => {
-    const inputs = sample(fc.tuple(fc.constantFrom(0, 1, 31, 32, 33, 64, 64.5, 128, 256), BIG_INTEGERS));
+  it('wrap a BigInt as Node.js does', async () => {
+    const inputs = await sample(fc.tuple(fc.constantFrom(0, 1, 31, 32, 33, 64, 64.5, 128, 256), BIG_INTEGERS));
     expect(compare('String(BigInt.asUintN(input[0], BigInt(input[1])))', inputs)).toBe(0);
   });
 
-  it('compare a BigInt with a number as Node.js does', () => {
+  it('compare a BigInt with a number as Node.js does', async () => {
     const numbers = fc.constantFrom(0, 0.5, -0.5, 2.5, -2.5, -100, -(2 ** 32), Number.MIN_SAFE_INTEGER, 1e30, -1e30);
     const expression = '((big, number) => [big < number, number < big, big == number])(BigInt(input[0]), input[1])';
-    expect(compare(expression, sample(fc.tuple(BIG_INTEGERS, numbers)))).toBe(0);
+    expect(compare(expression, await sample(fc.tuple(BIG_INTEGERS, numbers)))).toBe(0);
   });
 
   it('clone each type as Node.js does', () => {
@@ -100,7 +101,7 @@ describe('the globals of version 2', () => {
     expect(compare('eval(input)', sources)).toBe(0);
   });
 
-  it('parse a date as Node.js does, or refuse it', () => {
+  it('parse a date as Node.js does, or refuse it', async () => {
     const years = ['2024', '2025', '1969', '0000', '0012', '+012026', '-000001', '-000000'];
     const days = [
       '',
@@ -128,13 +129,15 @@ describe('the globals of version 2', () => {
       '01:02:03.045678',
     ];
     const texts = [
-      ...sample(joined(years, days)),
-      ...sample(joined(years, days, ['T', ' '], times, ['', 'Z', '+05:30', '-0800', '-00:30', '+24:00', ' CET'])),
+      ...(await sample(joined(years, days))),
+      ...(await sample(
+        joined(years, days, ['T', ' '], times, ['', 'Z', '+05:30', '-0800', '-00:30', '+24:00', ' CET']),
+      )),
       ...['', 'soon', 'May', '1065873600', '1/2/26', 'item 1', '2020-04-20T18:30:0000:0000'],
     ];
     const expression = 'String([Date.parse(input), +new Date(input), +new Date([input])])';
     expect(compare(expression, texts)).toBeGreaterThan(0);
-    const usual = sample(
+    const usual = await sample(
       joined(
         ['2024', '1969'],
         ['-02-29', '-12-31', '-13-01'],

@@ -11,9 +11,9 @@ function expectSameJson(value: string, input = '{}'): void {
 }
 
 describe("the host's conversion to JSON", () => {
-  it('equals that of the engine for random data', () => {
-    const texts = fc.sample(fc.json({ stringUnit: 'binary' }), { seed: 67, numRuns: 500 });
-    const numbers = fc.sample(fc.double({ min: -1e15, max: 1e15, noNaN: true }), { seed: 67, numRuns: 200 });
+  it('equals that of the engine for random data', async () => {
+    const texts = await fc.sample(fc.json({ stringUnit: 'binary' }), { seed: 67, numRuns: 500 });
+    const numbers = await fc.sample(fc.double({ min: -1e15, max: 1e15, noNaN: true }), { seed: 67, numRuns: 200 });
     for (const input of [...texts.filter((text) => !/(?<![.\d])\d{16}/.test(text)), JSON.stringify(numbers)])
       expectSameJson('input', input);
   });

@@ -1,6 +1,6 @@
 import { compareKey } from '@concordat/page-tree';
 import { utf8Bytes } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CallStore } from './call-store';
 import { StoreRefusal } from './sandbox';
 import { APP_BOUNDS } from './types';
@@ -22,12 +22,12 @@ function failureOf(use: () => unknown) {
 }
 
 describe('the store of one call', () => {
-  it('reads and lists its own writes like a sorted map', () => {
+  it('reads and lists its own writes like a sorted map', async () => {
     // UTF-16 sorts the last two characters in the other order.
     const key = fc.string({ unit: fc.constantFrom('a', 'b', '\uff21', '\u{1f600}'), minLength: 1, maxLength: 2 });
     const bound = fc.oneof(fc.constant(''), key);
     const step = fc.tuple(key, fc.boolean(), bound, bound, fc.nat(8));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(key), fc.array(step), (keys, steps) => {
         const model = new Map(keys.map((each) => [each, '0']));
         const store = storeOn(new Map(model));

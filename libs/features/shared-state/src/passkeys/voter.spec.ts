@@ -1,5 +1,5 @@
 import { fromBase64Url, toBase64Url, type Digest } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { validateRequest } from '../read-request';
 import { encodeStateRequest } from '../requests';
 import { idOf, signedBy } from '../testing/bench';
@@ -136,7 +136,7 @@ describe('a vote by a passkey', () => {
     seededSigner('alice'),
     seededSigner('alice', 'EdDSA'),
     { algorithm: 'RS256' as const, publicKey: modulus, sign: () => new Uint8Array(256).fill(7) },
-  ])('never makes execution throw or accept when its assertion is damaged ($algorithm)', (signer) => {
+  ])('never makes execution throw or accept when its assertion is damaged ($algorithm)', async (signer) => {
     const bench = new PasskeyBench(signer);
     const vote = bench.signed();
     const before = bench.written;
@@ -156,7 +156,7 @@ describe('a vote by a passkey', () => {
         .filter((text) => text !== vote.assertion[field])
         .map((text) => ({ ...vote.assertion, [field]: text }));
     });
-    for (const assertion of fc.sample(damaged, { seed: 48, numRuns: 600 })) {
+    for (const assertion of await fc.sample(damaged, { seed: 48, numRuns: 600 })) {
       const result = bench.state.executorOf(signedBy('agent'), bench.time)(encodeStateRequest({ ...vote, assertion }));
       reasons.add('reason' in result ? result.reason : 'accepted');
       bench.state.endBatch();

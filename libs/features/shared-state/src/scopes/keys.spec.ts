@@ -1,5 +1,5 @@
 import { portableHash, ZERO_DIGEST } from '@concordat/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BOUNDS } from '../limits';
 import { validateRequest } from '../read-request';
 import type { UnorderedRead } from '../reads/question';
@@ -108,10 +108,10 @@ describe('a restricted client', () => {
     expect(bench.run('eve', { op: 'get_quotas', client: reader })).toMatchObject({ quotas: [{ holder: 'n1/eve' }] });
   });
 
-  it('lists exactly the keys that it can get, for any nested namespaces and any cursor', () => {
+  it('lists exactly the keys that it can get, for any nested namespaces and any cursor', async () => {
     const name = fc.string({ unit: fc.constantFrom('a', 'b', '\uffff', '😀'), maxLength: 3 });
     const namespaces = fc.array(fc.tuple(name, fc.boolean()));
-    fc.assert(
+    await fc.assert(
       fc.property(namespaces, fc.array(name, { minLength: 20 }), name, (spaces, keys, after) => {
         const plain = new Bench();
         plain.ask('n1', { ...admissionOf('n1', 'eve'), role: 'restricted' });

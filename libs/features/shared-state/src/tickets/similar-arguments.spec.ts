@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { canonicalArguments } from './arguments';
 import { similarTo, type Tolerance } from './similar-arguments';
@@ -32,7 +32,7 @@ it.each<[unknown, unknown, Tolerance, boolean]>([
   expect([areSimilar(one, other, tolerance), areSimilar(other, one, tolerance)]).toEqual([expected, expected]);
 });
 
-it('agrees with a comparison of parsed values', () => {
+it('agrees with a comparison of parsed values', async () => {
   const isRecord = (value: unknown): value is Record<string, unknown> =>
     typeof value === 'object' && value !== null && !Array.isArray(value);
   const covers = (wider: unknown, value: unknown): boolean =>
@@ -43,7 +43,7 @@ it('agrees with a comparison of parsed values', () => {
   const objectOf = (value: fc.Arbitrary<unknown>) =>
     fc.dictionary(fc.constantFrom('a', 'a"', '10', '9'), value, { maxKeys: 3, noNullPrototype: true });
   const json = objectOf(fc.oneof(leaf, objectOf(leaf)));
-  fc.assert(
+  await fc.assert(
     fc.property(json, json, fc.boolean(), (one, added, isMerged) => {
       const other = isMerged ? { ...one, ...added } : added;
       expect(areSimilar(one, other)).toBe(covers(one, other) || covers(other, one));

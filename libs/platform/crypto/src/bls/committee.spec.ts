@@ -171,8 +171,8 @@ describe('BLS signature aggregation', () => {
 const subset = fc.uniqueArray(fc.integer({ min: 0, max: 39 }), { minLength: 1, maxLength: 40 });
 const ascending = (members: readonly number[]): number[] => [...members].sort((a, b) => a - b);
 
-it('an aggregate from any subset of 40 members is valid for exactly that subset', () => {
-  fc.assert(
+it('an aggregate from any subset of 40 members is valid for exactly that subset', async () => {
+  await fc.assert(
     fc.property(subset, subset, (members, others) => {
       const right = held(forty.aggregate(pick(...members)));
       expect(forty.verifyAggregate(MESSAGE, right)).toEqual(ascending(members));
@@ -197,8 +197,8 @@ it('an aggregate from any subset of 40 members is valid for exactly that subset'
 describe('the search for invalid signatures in a BLS aggregate (findBad)', () => {
   const wrong = signers.map((signer, who) => vote(who, signer.sign(OTHER)));
 
-  it('returns exactly the invalid signatures, and the rest form a valid aggregate', () => {
-    fc.assert(
+  it('returns exactly the invalid signatures, and the rest form a valid aggregate', async () => {
+    await fc.assert(
       fc.property(subset, subset, (members, liars) => {
         const votes = members.map((who) => (liars.includes(who) ? wrong[who]! : partials[who]!));
         const bad = forty.findBad(MESSAGE, votes);

@@ -58,10 +58,10 @@ describe.each(backends)('Ed25519 backend $name', (backend) => {
     expect(backend.verify(reused, message, signature)).toBe(false);
   });
 
-  it('accepts exactly the public keys that are points of prime order', () => {
+  it('accepts exactly the public keys that are points of prime order', async () => {
     for (const { publicKey } of SIGNATURE_ROWS)
       expect(backend.acceptsKey(publicKey)).toBe(isPrimeOrderPoint(publicKey));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ minLength: 32, maxLength: 32 }),
         (key) => backend.acceptsKey(key) === isPrimeOrderPoint(key),
@@ -98,9 +98,9 @@ it('recognises all encodings of small-order Ed25519 points', () => {
   expect(isSmallOrder(hex('03'.padEnd(64, '0')))).toBe(false);
 });
 
-it('all Ed25519 backends agree on randomly corrupted signatures', () => {
+it('all Ed25519 backends agree on randomly corrupted signatures', async () => {
   const seeds = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, fc.uint8Array({ maxLength: 64 }), fc.nat(63), fc.nat(255), (seed, message, at, bits) => {
       const [first] = backends;
       if (first === undefined) throw new Error('no backend');

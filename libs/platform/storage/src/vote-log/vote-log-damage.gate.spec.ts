@@ -1,5 +1,5 @@
 import type { LogRecord } from '@concordat/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { untilSynced } from '../file-system';
 import { StorageCorruption } from '../errors';
 import { MemoryFileSystem, platformError } from '../testing/memory-file-system';
@@ -177,7 +177,7 @@ describe('a vote log under power losses', () => {
 
   it('keeps the last synced record after a power loss at any time', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         let disk = new MemoryFileSystem();
         let log = await open(disk);
         let appended = 0;

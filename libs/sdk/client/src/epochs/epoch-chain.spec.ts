@@ -262,7 +262,7 @@ describe('verification of a tampered epoch chain (the certificates of membership
 describe('randomly generated certificates of membership changes', () => {
   it(
     'are valid exactly when a quorum of the previous epoch signed and every signature is valid',
-    () => {
+    async () => {
       const strangers = [0, 1, 2, 3, 4].map(() => history.newKey());
       const signer = fc.record({ index: fc.nat({ max: 4 }), own: fc.boolean() });
       const plan = fc.record({
@@ -271,7 +271,7 @@ describe('randomly generated certificates of membership changes', () => {
         takeOver: fc.boolean(),
         later: fc.nat({ max: 5 }),
       });
-      fc.assert(
+      await fc.assert(
         fc.property(plan, ({ after, signers, takeOver, later }) => {
           const ended = history.committee(after);
           const members = takeOver

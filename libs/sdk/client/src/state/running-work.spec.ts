@@ -1,7 +1,7 @@
 import { requireApproval } from '../approvals/require-approval';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
-import { timed } from '../testing/locking-table';
+import { deferred, timed } from '../testing/locking-table';
 import { linkOfProtocol, type StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { heartbeatStore } from '../tickets/heartbeat-store';
@@ -30,7 +30,7 @@ describe('a client that closes while a function of withLock runs', () => {
 
   /** Starts a function under the lock `a`, which runs until the test calls `end`. */
   async function begin(options = {}) {
-    const { promise, resolve: end } = Promise.withResolvers<void>();
+    const { promise, resolve: end } = deferred();
     let outcome: Promise<unknown> | undefined;
     const entered = new Promise<Pick<HeldLock, 'fence' | 'lease' | 'signal'>>((resolve) => {
       outcome = failureOf(
@@ -146,8 +146,8 @@ describe('a client that closes while an effect runs', () => {
     ['requireApproval', approved],
   ])('reports the outcome of %s before it disconnects, and starts no other effect', async (_, protect) => {
     const scene = new TicketScene();
-    const entered = Promise.withResolvers<void>();
-    const ended = Promise.withResolvers<void>();
+    const entered = deferred();
+    const ended = deferred();
     const effect = jest.fn(() => (entered.resolve(), ended.promise.then(() => 'paid')));
     const pay = protect(scene, effect);
     const paying = pay();
@@ -167,8 +167,8 @@ describe('a client that closes while an effect runs', () => {
     const key = new Uint8Array(32).fill(7);
     const first = scene.link.client(key);
     scene.policy({ executors: [first.tickets.id ?? ''] });
-    const entered = Promise.withResolvers<void>();
-    const ended = Promise.withResolvers<void>();
+    const entered = deferred();
+    const ended = deferred();
     const effect = jest.fn(() => (entered.resolve(), ended.promise.then(() => 'paid')));
     const store = newStore();
     const payWith = (swarm: SwarmClient) =>

@@ -39,7 +39,7 @@ export class ReadCommitted {
   }
 
   private async transaction<T>(work: (session: Session) => Promise<T>): Promise<T> {
-    const end = Promise.withResolvers<void>();
+    const end = deferred();
     const session = { writes: new Map<string, string>(), ended: end.promise };
     try {
       const result = await work(session);
@@ -52,6 +52,9 @@ export class ReadCommitted {
     }
   }
 }
+
+/** Returns a promise and the function that resolves it. */
+export const deferred = (): PromiseWithResolvers<void> => Promise.withResolvers();
 
 /** Adds this process's clock to a table, as the clock of a database that started at `startedMs`. */
 export const timed = <Transaction>(table: TicketTable<Transaction>, startedMs = 0): TimedTable<Transaction> => ({

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DAY_MS } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
-import { ReadCommitted, timed } from '../testing/locking-table';
+import { deferred, ReadCommitted, timed } from '../testing/locking-table';
 import { StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { ActionMarkers } from './action-markers';
@@ -172,7 +172,7 @@ describe('the marker of a key', () => {
     const store = await open();
     const tickets = [await scene.ask(), await scene.ask({ key: 'other' })];
     // A swarm and its successor have each granted the key.
-    const arrived = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const arrived = [deferred(), deferred()];
     const { claim } = ActionMarkers.prototype;
     jest.spyOn(ActionMarkers.prototype, 'claim').mockImplementation(async function (this: never, ticket) {
       const claimed = await claim.call(this, { ...ticket, key: 'invoice-17' });

@@ -1,5 +1,5 @@
 import { TIMEOUT_MS } from '../swarm/waiting';
-import { ReadCommitted, timed } from '../testing/locking-table';
+import { deferred, ReadCommitted, timed } from '../testing/locking-table';
 import { heartbeatStore, LATE_OUTCOME_MS, SILENCE_MS } from './heartbeat-store';
 import type { StoredOutcome, TicketStore } from './ticket-store';
 
@@ -26,7 +26,7 @@ function failCommits(): void {
 
 /** Begins an action, and returns a function that ends it and resolves with the call's outcome or error message. */
 async function begin(): Promise<() => Promise<unknown>> {
-  const mayEnd = Promise.withResolvers<void>();
+  const mayEnd = deferred();
   const call = open().once(GRANT, () => mayEnd.promise.then(() => DONE));
   await jest.advanceTimersByTimeAsync(0);
   return () => {

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
-import { ReadCommitted } from '../testing/locking-table';
+import { deferred, ReadCommitted } from '../testing/locking-table';
 import { PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
 import { withTicket } from './with-ticket';
@@ -50,9 +50,9 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     scene = new TicketScene();
     ticket = await scene.ask();
     const store = await open();
-    const inEffect = Promise.withResolvers<void>();
-    const mayEnd = Promise.withResolvers<void>();
-    const arrival = Promise.withResolvers<void>();
+    const inEffect = deferred();
+    const mayEnd = deferred();
+    const arrival = deferred();
     endFirst = mayEnd.resolve;
     arrived = arrival.promise;
     first = withTicket(scene.payer, { kind: 'pay', store }, async () => {

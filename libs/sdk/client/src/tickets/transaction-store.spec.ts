@@ -1,5 +1,5 @@
 import type { Ticket } from '@concordat/shared-state';
-import { ReadCommitted, type Session } from '../testing/locking-table';
+import { deferred, ReadCommitted, type Session } from '../testing/locking-table';
 import { type Payment, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { type EffectContext, withTicket } from './with-ticket';
 import { type StoredOutcome, STALE_FENCE, type StoredGrant } from './ticket-store';
@@ -17,8 +17,8 @@ describe('the database store for ticket results at the isolation level READ COMM
    * the second call waits for a lock or returns.
    */
   async function overlap(first: StoredGrant, second: StoredGrant): Promise<unknown[]> {
-    const inEffect = Promise.withResolvers<void>();
-    const mayEnd = Promise.withResolvers<void>();
+    const inEffect = deferred();
+    const mayEnd = deferred();
     database.onWait = mayEnd.resolve;
     const running = transactionStore(database.table('one')).once(first, async () => {
       inEffect.resolve();

@@ -118,10 +118,10 @@ const plannedFor = (viewChanges: readonly ViewChange[], base: Sequence): Entries
   planNewView(viewChanges, committeeAt(base)).entries.map((entry) => entryAt(entry.sequence, entry.digest));
 
 describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
-  it("gives the same verdict as the consensus engine's own validation for correct and for tampered NEW-VIEW entries", () => {
+  it("gives the same verdict as the consensus engine's own validation for correct and for tampered NEW-VIEW entries", async () => {
     const seen = { right: 0, wrong: 0 };
     const starts = fc.tuple(bases, members, fc.array(changes, { maxLength: 2 }));
-    fc.assert(
+    await fc.assert(
       fc.property(starts, ([base, all, changed]) => {
         const viewChanges = all.map((one, sender) => viewChangeOf(base, one, sender));
         const plan = planNewView(viewChanges, committeeAt(base));
@@ -135,8 +135,8 @@ describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
     expect(Math.min(seen.right, seen.wrong)).toBeGreaterThan(500);
   });
 
-  it("gives the same verdict as the consensus engine's own validation if a NEW-VIEW is not computed from the VIEW-CHANGEs that it lists", () => {
-    fc.assert(
+  it("gives the same verdict as the consensus engine's own validation if a NEW-VIEW is not computed from the VIEW-CHANGEs that it lists", async () => {
+    await fc.assert(
       fc.property(bases, members, members, (base, named, taken) => {
         const [a, b] = [named, taken].map((all) => all.map((one, sender) => viewChangeOf(base, one, sender)));
         const entries = plannedFor(b ?? [], base);
@@ -147,8 +147,8 @@ describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
     );
   });
 
-  it('never accuses an honest leader, even if more than f members lie about prepared batches', () => {
-    fc.assert(
+  it('never accuses an honest leader, even if more than f members lie about prepared batches', async () => {
+    await fc.assert(
       fc.property(bases, members, members, (base, honest, liars) => {
         const viewChanges = [
           ...honest.map((one, sender) => viewChangeOf(base, one, sender)),
@@ -161,14 +161,14 @@ describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
     );
   });
 
-  it("gives the same verdict as the consensus engine's own validation if VIEW-CHANGEs also report their senders' latest votes", () => {
+  it("gives the same verdict as the consensus engine's own validation if VIEW-CHANGEs also report their senders' latest votes", async () => {
     const vote = fc.record({
       view: fc.nat({ max: VIEWS - 1 }),
       name: fc.constantFrom('a', 'a', 'a', 'a', 'b', 'null'),
     });
     const voter = fc.tuple(said, fc.array(vote, { minLength: 3, maxLength: WINDOW }));
     let byVotes = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(bases, fc.array(voter, { minLength: 4, maxLength: 7 }), changes, (base, all, change) => {
         const plain = all.map(([one], sender) => viewChangeOf(base, { ...one, checkpoints: 0 }, sender));
         const viewChanges = plain.map((message, sender) => ({

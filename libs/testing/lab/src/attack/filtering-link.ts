@@ -31,7 +31,7 @@ export function openFilteringLink(natsUrl: string, filter: MessageFilter): Promi
   return openBrokerProxy(natsUrl, (from, to, direction) => {
     const reader = new FrameReader();
     from.setNoDelay(true);
-    from.on('data', (chunk) => {
+    from.on('data', (chunk: Buffer) => {
       try {
         for (const frame of reader.take(chunk)) pass(direction, frame, to);
       } catch {

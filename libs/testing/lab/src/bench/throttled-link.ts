@@ -9,7 +9,7 @@ const QUEUE_BYTES_MAX = 32 * 1024;
 /** Forwards data from one socket to the other, at most `portionBytes` per interval. */
 function trickle(from: Socket, to: Socket, portionBytes: number): void {
   let waiting = Buffer.alloc(0);
-  from.on('data', (bytes) => {
+  from.on('data', (bytes: Buffer) => {
     waiting = Buffer.concat([waiting, bytes]);
     if (waiting.length > QUEUE_BYTES_MAX) from.pause();
   });
