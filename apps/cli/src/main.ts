@@ -30,10 +30,7 @@ async function main(args: readonly string[]): Promise<ExitCode> {
   }
   const helper = HELPERS.get(only);
   if (helper !== undefined) return (await helper()) ?? EXIT.done;
-  // The help of a command compiles little of the command's code, so it would fill the cache poorly.
-  const isCached =
-    CACHED_COMMANDS.includes(first) && !args.includes('--help') && !process.env['NODE_DISABLE_COMPILE_CACHE'];
-  if (isCached) (await import('./cached-chunks')).cacheChunks(first);
+  if (CACHED_COMMANDS.includes(first)) (await import('./cached-chunks')).cacheChunks();
   const { runCli } = await import('./program');
   return runCli(args, {
     env: process.env,

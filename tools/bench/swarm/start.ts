@@ -54,7 +54,7 @@ export async function main(checkout = ROOT): Promise<void> {
     execFileSync(process.execPath, [cli, 'state', 'put', 'color', 'blue'], { cwd, env });
     console.log(`Median of ${ROUNDS} runs:`);
     printTimes(cli, cwd, env);
-    // Node.js 20 reads these certificates at every start, which lowers every ratio.
+    // Reading these certificates can slow down every start of Node.js, which lowers every ratio.
     const { NODE_EXTRA_CA_CERTS } = process.env;
     if (NODE_EXTRA_CA_CERTS === undefined) return;
     console.log('With the NODE_EXTRA_CA_CERTS of this shell:');

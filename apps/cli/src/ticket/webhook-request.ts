@@ -5,7 +5,7 @@ import { unescape } from 'node:querystring';
 import { connect } from 'node:tls';
 import { retryAfterMs, systemCode } from '@concordat/tooling';
 
-// `fetch` is not used, because it has no option for a proxy in Node.js 20.
+// `fetch` is not used, because its proxy can be set only for the whole process, which would also affect calls to members.
 
 /** A webhook or a proxy. Any part of it may be secret, including the host, so messages never quote it. */
 export interface Endpoint {
