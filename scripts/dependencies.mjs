@@ -32,6 +32,17 @@ ${[
   .map((cells) => `| ${cells.join(' | ')} |`)
   .join('\n')}
 
+## Older versions that stay
+
+Every other direct dependency is at its latest release.
+
+| package | reason |
+| --- | --- |
+| \`typescript\` 6 | ESLint, Nx and the scripts that write declarations need its compiler API, which version 7 does not have. \`tsc\` is version 7. |
+| \`@grafana/data\` and its React | The tests evaluate panels with the version of the Grafana image in \`docker-compose.yml\`. |
+
+\`@jitl/quickjs-wasmfile-release-sync\` must not follow new releases, because the hash of its binary is part of the protocol. Tests also install NestJS 11 and the AI SDK 6, which the client supports.
+
 ## Python
 
 The Python client needs no other package. Its extra \`cryptography\` brings constant-time signing. It is built with \`flit_core\` (BSD-3-Clause), which \`scripts/packages/python.mjs\` pins, and fetches with micromamba or pip.
@@ -40,9 +51,9 @@ The Python client needs no other package. Its extra \`cryptography\` brings cons
 
 Concordat uses \`nats\` 2.29.3, the last version under that name. Its makers have moved on to the \`@nats-io/*\` packages, version 3, so fixes to the client do not reach Concordat. Both versions speak the same protocol, so a migration would change no message, and a swarm could be upgraded one member at a time.
 
-In the services and the client library, only \`libs/platform/nats\` imports \`nats\`. Benchmarks and tests also use it directly. A migration would need these changes:
+In the services and the client library, only \`libs/platform/nats\` imports \`nats\`. Benchmarks and tests also use it directly. Only the tests of NestJS's \`ClientProxy\` use version 3, which NestJS 12 needs. A migration would need these changes:
 
-- **Packages.** \`nats\` becomes \`@nats-io/transport-node\`, \`@nats-io/nats-core\`, \`@nats-io/jetstream\` and \`@nats-io/services\`; \`nkeys.js\` becomes \`@nats-io/nkeys\`. \`@nats-io/transport-node\` 3.5 requires Node.js 22, so Node.js 20 would need 3.4.
+- **Packages.** \`nats\` becomes \`@nats-io/transport-node\`, \`@nats-io/nats-core\`, \`@nats-io/jetstream\` and \`@nats-io/services\`; \`nkeys.js\` becomes \`@nats-io/nkeys\`.
 - **Errors and status events.** Error classes replace \`NatsError\` and \`ErrorCode\`, and each status event has its own type. \`request-outcome.ts\`, \`client-status.ts\` and \`nats-bus.ts\` must map them to the same error codes of the bus.
 - **JetStream.** \`durable-stream.ts\` must call the functions \`jetstream()\` and \`jetstreamManager()\` instead of the connection's methods, and recognize a missing stream or message without \`api_error\`.
 - **Services API.** \`service-lifecycle.ts\` constructs the internal \`ServiceImpl\` on a stand-in for the connection, so that one rejected subject does not stop the service. It must pass the stand-in to \`Svcm\` instead.

@@ -5,7 +5,7 @@ import { EmptyFolder, packed, ROOT } from './empty-folder';
 
 const block = guideAt('docs/applications.md');
 const [INSTALL = '', BUNDLE = ''] = block('TypeScript and libraries').split('\n');
-const VITEST = 'vitest@4.1.12';
+const VITEST = 'vitest@5.1.2';
 
 const TEST = `test('throws the errors of the client', async () => {
   const app = await testApp('export const calls = { echo: (text) => text, loop() { for (;;); } };');

@@ -22,8 +22,8 @@ afterAll(() => EmptyFolder.removeAll());
 describe.each([
   { nest: '11.2.10', terminus: '11.1.1', transport: ['@nestjs/microservices@11.2.6', 'nats@2.29.3'], type: 'commonjs' },
   {
-    nest: '12.8.0',
-    terminus: '12.2.0',
+    nest: '12.9.0',
+    terminus: '12.2.1',
     transport: ['@nestjs/microservices@12.8.0', '@nats-io/transport-node@3.5.0'],
     type: 'module',
   },

@@ -72,7 +72,7 @@ async function expectJestToPass(tests: number, file: string, text: string, ...op
 }
 
 beforeAll(async () => {
-  const others = ['vitest@4.1.12', 'reflect-metadata@0.2.2', 'rxjs@7.8.2', ...NEST];
+  const others = ['vitest@5.1.2', 'reflect-metadata@0.2.2', 'rxjs@7.8.2', ...NEST];
   folder = await new EmptyFolder().install(packed('concordat-client'), ...others);
   mkdirSync(folder.file('home'));
   // Reading this context would fail.

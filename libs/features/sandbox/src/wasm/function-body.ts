@@ -32,7 +32,7 @@ export interface ModuleLayout {
 
 /**
  * The size of a native frame: a fixed part, and a part for each parameter and local variable. On x64, this exceeds
- * every frame that `node --print-wasm-code` shows for QuickJS, with both compilers of Node.js 20, 22 and 24.
+ * every frame that `node --print-wasm-code` shows for QuickJS, with both compilers of Node.js 20, 22, 24 and 26.
  */
 const FRAME_BYTES = 192;
 const LOCAL_BYTES = 16;

@@ -2,7 +2,7 @@ import { internals } from './internals';
 
 /** The versions that docs/examples/adapters/package.json installs for the tests. The package accepts any version. */
 export const TESTED_VERSIONS = {
-  LangGraph: '@langchain/langgraph 1.7',
+  LangGraph: '@langchain/langgraph 1.8',
   'OpenAI Agents': '@openai/agents-core 0.20',
   'the AI SDK': 'ai 6.0 and ai 7.1',
 } as const;
