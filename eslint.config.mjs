@@ -313,6 +313,9 @@ export default defineConfig(
     languageOptions: { parserOptions: { tsconfigRootDir: import.meta.dirname } },
     rules: {
       ...Object.fromEntries(RUN_BY_OXLINT.map((rule) => [rule.replace('typescript/', '@typescript-eslint/'), 'off'])),
+      // These rules need types, and Oxlint does not have them.
+      '@typescript-eslint/no-unsafe-in': 'off',
+      '@typescript-eslint/no-unused-destructure-type-properties': 'off',
       '@nx/enforce-module-boundaries': boundaryRule({ specs: false }),
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
       '@typescript-eslint/no-extraneous-class': ['error', { allowWithDecorator: true }],

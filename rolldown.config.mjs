@@ -3,6 +3,7 @@ import { basename, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'rolldown';
 import { BUILTIN_FALLBACK } from './scripts/packages/builtin-fallback.mjs';
+import { POLYFILL_FIRST } from './scripts/packages/polyfill-first.mjs';
 import { WRITE_QUICKJS } from './scripts/packages/quickjs-file.mjs';
 
 /** The entry files of each app, by output name. Each entry produces `dist/<app>/<name>.cjs`. */
@@ -124,6 +125,7 @@ const forNode = (input, tsconfig, dir) =>
     platform: 'node',
     external,
     treeshake,
+    plugins: [POLYFILL_FIRST],
     // The tsconfig enables decorators and their metadata, which Nest needs for dependency injection.
     tsconfig: here(tsconfig),
     transform: { target: 'node26' },

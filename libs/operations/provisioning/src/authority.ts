@@ -69,7 +69,7 @@ async function keysOf(pem: string): Promise<webcrypto.CryptoKeyPair> {
 function keyIn(files: Files, path: string): string {
   files.make(path, () => {
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+    return privateKey.export({ type: 'pkcs8', format: 'pem' });
   });
   const pem = readFileSync(path, 'utf8');
   try {

@@ -1,5 +1,4 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
-import { isNativeError } from 'node:util/types';
 import { stdSerializers } from 'pino';
 
 /** The placeholder that replaces a secret in a log. */
@@ -35,7 +34,7 @@ export function censor(value: unknown, depth = 0): unknown {
   if (value instanceof Date) return value;
   if (depth >= DEPTH_MAX) return '[too deep]';
   if (Array.isArray(value)) return value.map((item) => censor(item, depth + 1));
-  if (value instanceof Error || isNativeError(value)) return censorFields(stdSerializers.err(value), depth + 1);
+  if (value instanceof Error || Error.isError(value)) return censorFields(stdSerializers.err(value), depth + 1);
   if (value instanceof Map) return censorFields(Object.fromEntries(value) as object, depth + 1);
   if (value instanceof Set) return [...value].map((item) => censor(item, depth + 1));
   return censorFields(value, depth + 1);

@@ -45,7 +45,7 @@ const hasFields = (value: unknown): value is Fields =>
 
 const holdsFunction = (value: unknown): boolean => hasFields(value) && Object.values(value).some(isFunction);
 
-const isError = (value: unknown): boolean => value instanceof Error || types.isNativeError(value);
+const isError = (value: unknown): boolean => value instanceof Error || Error.isError(value);
 
 const isStreamOrEmitter = (value: unknown): boolean =>
   value instanceof EventEmitter || value instanceof EventTarget || WEB_STREAMS.includes(tagOf(value));
