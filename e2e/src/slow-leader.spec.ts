@@ -1,8 +1,11 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type SecurityEvent } from '@concordat/client';
 import { until } from '@concordat/until';
 import { Broker } from './testing/broker';
 import { Link } from './testing/link';
 import { Load } from './testing/load';
+import { metric } from './testing/metrics';
 import { Swarm } from './testing/swarm';
 
 it("the incident-response service triggers a view change when the leader's network is delayed by 300 ms, and marks no member as Byzantine", async () => {
@@ -34,5 +37,24 @@ it("the incident-response service triggers a view change when the leader's netwo
     await load?.stop();
     await swarm.stop();
     await link.close();
+  }
+});
+
+it('a leader with a slow disk hands over after its term if all clients call it, which counts as no failure', async () => {
+  const NODE_OPTIONS = `${process.env['NODE_OPTIONS'] ?? ''} --require "${join(__dirname, 'testing/slow-disk.cjs')}"`;
+  const swarm = await Swarm.start({
+    hosts: [{ node: process.execPath, environment: { NODE_OPTIONS } }],
+    environment: { PHASE_TIMEOUT_MS: '1500' },
+  });
+  const leader = swarm.member(0);
+  const load = new Load([leader]);
+  try {
+    writeFileSync(join(swarm.folder, leader.name, 'data', 'sync-delay'), '100');
+    await until('another member leads', async () => ((await swarm.leader(1)) === 0 ? undefined : true), 60_000);
+    expect(await metric(leader, 'consensus_views_left_total{reason="term"}')).toBe(1);
+    for (const member of swarm.members) expect(await metric(member, 'byzantine_view_changes')).toBe(0);
+  } finally {
+    await load.stop();
+    await swarm.stop();
   }
 });
