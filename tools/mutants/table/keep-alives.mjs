@@ -188,7 +188,7 @@ export const KEEP_ALIVES = [
   mutant(
     'without-barrier',
     'An acknowledgement waits for the read barrier.',
-    ['node/state/keep-alives', 'barrier.afterBarrier(', 'Promise.resolve().then('],
+    ['node/state/keep-alives', 'barrier.afterBarrier(respond, job, KEEP_ALIVE_BARRIER_MS)', 'respond()'],
     [
       'node/api/keep-alive-api',
       'does not acknowledge it before executing the batches for which it has voted, or in another epoch',

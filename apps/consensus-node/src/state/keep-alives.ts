@@ -46,6 +46,8 @@ interface Caller extends VerifiedKeepAlive {
 
 /** How long a round waits for a member. A holder that cannot wait as long orders its renewal in the meantime. */
 const ROUND_MS = 2_000;
+/** Giving up sooner gains nothing, because an ordered renewal would wait for the same batches, and then for its own. */
+export const KEEP_ALIVE_BARRIER_MS = ROUND_MS - 500;
 
 /** Returns a function that requests acknowledgements over the bus. */
 export const askToAcknowledge =
@@ -95,11 +97,12 @@ export class KeepAlives {
     const { swarmId, barrier, accept, sign } = this.ports;
     const committee = this.ports.committee();
     if (committee.hash !== tableHash) return undefined;
-    return barrier.afterBarrier(() => {
+    const respond = (): Acknowledgement | undefined => {
       const digests = keepAlives.filter((each) => accept(each)).map(({ digest }) => digest);
       const attestation = sign(acknowledgementBytes({ swarmId, committee }, digests));
       return attestation && { ...attestation, digests };
-    }, job);
+    };
+    return barrier.afterBarrier(respond, job, KEEP_ALIVE_BARRIER_MS);
   }
 
   private startRound(): void {

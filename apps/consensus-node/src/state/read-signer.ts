@@ -27,7 +27,7 @@ export interface ReadSignerPorts {
   readonly fillSequence: () => Promise<unknown>;
 }
 
-/** How long a member waits to execute the batches for which it has voted. */
+/** How long a read waits until the member has executed the batches for which it has voted. */
 export const BARRIER_WAIT_MS = 500;
 /** The maximum number of rounds that wait for execution. Beyond it, only the rounds of members may wait. */
 export const BARRIER_WAITERS_MAX = 4_096;
@@ -62,11 +62,12 @@ export class ReadSigner {
   }
 
   /** Waits for the read barrier, and calls `respond` in a step of `job`. Resolves with undefined if it must not. */
-  async afterBarrier<T>(respond: () => T, job = this.ports.load.job): Promise<T | undefined> {
+  async afterBarrier<T>(respond: () => T, job = this.ports.load.job, waitMs = BARRIER_WAIT_MS): Promise<T | undefined> {
     const { replica, isRunning } = this.ports;
     const gate = createReadGate(replica);
     const mayWait = isOfMember(job) || this.waiters.size < BARRIER_WAITERS_MAX;
-    if (gate() === 'wait' && mayWait) await this.until(() => gate() !== 'wait');
+    for (let waitedMs = 0; mayWait && waitedMs < waitMs && gate() === 'wait'; waitedMs += BARRIER_WAIT_MS)
+      await this.until(() => gate() !== 'wait');
     await this.ports.load.thread.resume(job);
     // No `await` may separate this check from the signature.
     if (gate() !== 'answer' || !isRunning()) return undefined;

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createReadQuestion, encodeStateRequest, READ_BOUNDS } from '@concordat/shared-state';
 import { createJob } from '../load/member-load';
 import { FakeMember } from '../testing/fake-member';
+import { KEEP_ALIVE_BARRIER_MS } from './keep-alives';
 import { BARRIER_WAIT_MS, BARRIER_WAITERS_MAX } from './read-signer';
 
 let member: FakeMember;
@@ -43,6 +44,16 @@ describe('a member that is asked to sign the result of a quorum read', () => {
   it('refuses if the batches that it voted for are not executed in time', async () => {
     progress(0, 1);
     expect(await after(BARRIER_WAIT_MS, answer())).toBeUndefined();
+  });
+
+  it('waits longer for the same batches before it refuses a keep-alive', async () => {
+    const acknowledge = () => member.keepAlives.acknowledge(member.committee.hash, [], member.load.job);
+    progress(0, 1);
+    const acknowledging = acknowledge();
+    expect(await after(KEEP_ALIVE_BARRIER_MS - 1, acknowledging)).toBe(PENDING);
+    progress(1, 2);
+    expect(await after(0, acknowledging)).toHaveProperty('signature');
+    expect(await after(KEEP_ALIVE_BARRIER_MS, acknowledge())).toBeUndefined();
   });
 
   it('orders a request to fill the sequence of a vote that is not executed in time', async () => {

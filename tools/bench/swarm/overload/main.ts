@@ -120,7 +120,7 @@ async function criteriaOf(swarm: Swarm, kind: Kind, calls: readonly Call[], mode
     'reads ordered': await totalOf(swarm.members, 'state_unordered_reads_total{result="no_quorum"}'),
     'modest ms': rounded(median('medianMs')),
     'view changes': verdict(changes, changes === 0),
-    'left as slow': await totalOf(swarm.members, 'consensus_views_left_total{reason="slow-leader"}'),
+    'terms ended': await totalOf(swarm.members, 'consensus_views_left_total{reason="term"}'),
     lock: verdict(hasLock ? 'kept' : 'lost', hasLock),
     'of best': verdict(median('share').toFixed(2), keepsThroughput()),
     'modest slowdown': verdict(median('slowdown').toFixed(1), isFair()),

@@ -2,6 +2,7 @@ import { type InvariantError, subjectsOf } from '@concordat/protocol';
 import { type CustomTransportStrategy, type MessageHandler, Server } from '@nestjs/microservices';
 import { settledWithin, toError } from '../deadline';
 import { EmitQueue, type OnEmitted } from './emit-queue';
+import { Intake } from './intake';
 import { throwOutside } from './handler-runner';
 import { type NatsBus } from '../bus/nats-bus';
 import { type Authenticate, ServiceEndpoint, type ServiceLogger } from './service-endpoint';
@@ -84,6 +85,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
   /** Identifies the requests of other members. By default, all requests are anonymous. */
   authenticate: Authenticate = () => ({});
   private readonly emits: EmitQueue;
+  private readonly intake = new Intake();
   private endpoints: readonly ServiceEndpoint[] = [];
   private member: ServiceLifecycle | undefined;
   private shared: ServiceLifecycle | undefined;
@@ -203,6 +205,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
       raw: extras.raw ?? false,
       isWrite: extras.isWrite ?? false,
       emits: this.emits,
+      intake: this.intake,
       optional: extras.optional ?? false,
       inFlightMax: extras.inFlightMax ?? this.options.inFlightMax ?? 256,
       payloadBytesMax: extras.payloadBytesMax ?? this.options.payloadBytesMax ?? bus.maxPayloadBytes,

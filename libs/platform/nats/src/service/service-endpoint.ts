@@ -6,6 +6,7 @@ import { firstValueFrom, isObservable } from 'rxjs';
 import { headersOf } from '../bus/nats-bus';
 import { toError } from '../deadline';
 import { type EmitQueue } from './emit-queue';
+import { type Intake } from './intake';
 import { type NestEnvelope, readNestEnvelope } from './nest-envelope';
 import { ServiceContext } from './service-context';
 import { encodeError, encodeResponse } from './service-reply';
@@ -36,6 +37,7 @@ export interface EndpointOptions {
   /** If true, the endpoint executes calls that Nest emits. */
   readonly isWrite: boolean;
   readonly emits: EmitQueue;
+  readonly intake: Intake;
   /** If true, the process stays ready even if the broker rejects this endpoint's subscriptions. */
   readonly optional: boolean;
   readonly authenticate: Authenticate;
@@ -150,6 +152,8 @@ export class ServiceEndpoint {
 
   private async answer(message: Responder, nest: NestEnvelope | undefined, context: ServiceContext): Promise<void> {
     const startMs = performance.now();
+    const start = context.member === undefined ? this.options.intake.enter(context.inbox) : undefined;
+    if (start !== undefined) await start;
     try {
       const bytes = encodeResponse(await this.call(nest, context), nest, this.options.replyBytesMax());
       this.send(() => message.respond(bytes));
