@@ -313,6 +313,9 @@ export default defineConfig(
     languageOptions: { parserOptions: { tsconfigRootDir: import.meta.dirname } },
     rules: {
       ...Object.fromEntries(RUN_BY_OXLINT.map((rule) => [rule.replace('typescript/', '@typescript-eslint/'), 'off'])),
+      // Explicit types are wanted, and zod's transforms return `z.NEVER`.
+      '@typescript-eslint/no-unnecessary-type-annotations': 'off',
+      '@typescript-eslint/no-unsafe-never': 'off',
       // These rules need types, and Oxlint does not have them.
       '@typescript-eslint/no-unsafe-in': 'off',
       '@typescript-eslint/no-unused-destructure-type-properties': 'off',
