@@ -75,7 +75,7 @@ function jestProject(displayName, rootDir, { testTimeoutMs = 90_000, ...override
     testMatch: ['<rootDir>/src/**/*.spec.ts'],
     moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json', 'node'],
     resolver: resolve(__dirname, 'tools/jest/resolver.cjs'),
-    transform: { '\\.ts$': swc('typescript'), '\\.m?js$': swc('ecmascript') },
+    transform: { '\\.ts$': swc('typescript'), '\\.m?js$|/otlp-exporter-base/.*\\.cjs$': swc('ecmascript') },
     globals: { testTimeoutMs },
     setupFilesAfterEnv: [resolve(__dirname, 'tools/jest/setup.cjs')],
     transformIgnorePatterns: [`/node_modules/(?!(?:.*/node_modules/)?(?:${TRANSFORMED.join('|')})/)`],
