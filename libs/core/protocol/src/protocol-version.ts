@@ -112,6 +112,8 @@ export const FIRST_PROTOCOL = {
   attestationGroups: 6,
   /** A session key can sign proposals on behalf of a client (Spec §9.14). */
   delegatedProposals: 6,
+  /** A HotStuff leader has a term of many views, and a timeout certificate ends the term (Spec §4.6, §5). */
+  longTerms: 6,
 } as const;
 
 /** The name of a feature that older protocols lack. */

@@ -40,7 +40,7 @@ export class Pacemaker {
   private readonly timeouts = new Map<MemberIndex, View>();
 
   constructor(
-    private readonly committee: Pick<Committee, 'hasHonest' | 'isQuorum' | 'isVoter'>,
+    private readonly committee: Committee,
     private readonly config: PacemakerConfig,
   ) {}
 
@@ -66,9 +66,12 @@ export class Pacemaker {
 
   /** Handles a timeout certificate for `view`. Returns true if this member enters a new view. */
   onTimeoutCertificate(view: View): boolean {
-    const left = view + 1 - this.current;
+    const { committee, current } = this;
+    const next = committee.viewAfterTimeout(view);
+    // The skipped views of a long term have not failed.
+    const left = committee.hasLongTerms ? committee.termOf(next) - committee.termOf(current) : next - current;
     if (left > 0) this.failed += left;
-    return this.enter((view + 1) as View);
+    return this.enter(next);
   }
 
   /** Resets the view timeout after a decision. */

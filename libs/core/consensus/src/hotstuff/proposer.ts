@@ -15,16 +15,15 @@ import type { Chain } from './chain';
 import type { Views } from './views';
 
 /**
- * The maximum number of additional views that one reservation in the vote log covers, if this member also leads those
- * views. A member normally leads two views in a row. In the rare case that it leads four, they are reserved together.
+ * One reservation in the vote log covers at most this many terms' worth of additional views, if this member also leads
+ * those views. In the rare case that a member has two terms in a row, they are reserved together.
  */
-const TURN_VIEWS = 4;
+const TERMS_RESERVED = 2;
 /**
- * Limits the search for the next view that this member leads to `VIEWS_SOUGHT` * n views, where n is the number of
- * members. The factor allows for two views per leader, and for members with a high reputation that lead several times
- * per cycle.
+ * Limits the search for the next view that this member leads to `TERMS_SOUGHT` * n terms, where n is the number of
+ * members. The factor allows for members with a high reputation that lead several times per cycle.
  */
-const VIEWS_SOUGHT = 8;
+const TERMS_SOUGHT = 4;
 
 /**
  * The leader's role (Spec §4.6): proposes one block in each view that this member leads, as long as requests wait or a
@@ -92,8 +91,9 @@ export class Proposer {
   private reserve(view: View): void {
     if (view <= this.reserved) return;
     const { committee } = this.context;
+    const last = view + TERMS_RESERVED * committee.viewsPerTerm;
     this.reserved = view;
-    while (committee.leaderOf((this.reserved + 1) as View) === this.context.self && this.reserved < view + TURN_VIEWS)
+    while (committee.leaderOf((this.reserved + 1) as View) === this.context.self && this.reserved < last)
       this.reserved = (this.reserved + 1) as View;
     this.context.emit({
       kind: 'persist',
@@ -108,9 +108,10 @@ export class Proposer {
   private nextTurnAfter(view: View): View {
     const { committee, self } = this.context;
     let isOver = false;
-    for (let next = view + 1; next <= view + VIEWS_SOUGHT * committee.n; next++) {
-      const leads = committee.leaderOf(next as View) === self;
-      if (leads && isOver) return next as View;
+    const last = view + TERMS_SOUGHT * committee.n * committee.viewsPerTerm;
+    for (let next = (view + 1) as View; next <= last; next = committee.nextTermAfter(next)) {
+      const leads = committee.leaderOf(next) === self;
+      if (leads && isOver) return next;
       isOver ||= !leads;
     }
     return view;

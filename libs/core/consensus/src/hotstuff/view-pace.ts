@@ -32,7 +32,7 @@ interface Measured {
 
 /**
  * Limits the time that slow leaders can add to all of their views together (Spec §4.6, ADR 55). A timeout alone lets a
- * faulty member delay three views in every rotation.
+ * faulty member delay three views in every rotation. Epochs with long terms use `TermLimit` instead.
  *
  * A view needs its leader and the next one, and a member cannot tell which of them is late. The lateness therefore
  * belongs to the pair, so that a faulty member cannot shorten the other views of an honest one.

@@ -18,6 +18,7 @@ import type { LeavingReason, RunningTimer } from '../replica';
 import type { Chain } from './chain';
 import { Pacemaker } from './pacemaker';
 import type { Safety } from './safety';
+import { TermLimit } from './term-limit';
 import { ViewPace } from './view-pace';
 
 /**
@@ -25,24 +26,29 @@ import { ViewPace } from './view-pace';
  * is unreachable.
  */
 const ABSENT_SHARE = 1 / 8;
-/** A faulty member can make three views fail in a row: the one whose votes it collects, and the two that it leads. */
+/** A faulty member can make at most three views fail in a row: the one whose votes it collects, and two that it leads. */
 const VIEWS_PER_MEMBER = 3;
 /**
  * The number of additional views in which a member does not vote after an incomplete write to its vote log. The lost
- * records may have contained votes up to this many views after the highest view that the member still knows.
+ * records may have contained votes up to this many views after the highest view that the member still knows. Views that
+ * a timeout certificate can skip do not count.
  */
 const TORN_VIEWS = 4;
+/** Members end a term as soon as they enter a view, so their TIMEOUTs arrive within this fraction of its timeout. */
+const PLANNED_SHARE = 1 / 2;
 
 /** Manages views (Spec §4.6): the current view, the certificates that justify it, and its timeout. */
 export class Views {
   private readonly pacemaker: Pacemaker;
-  private readonly pace: ViewPace;
+  /** Exactly one of these two rules against slow leaders applies, depending on the epoch's protocol. */
+  private readonly pace: ViewPace | undefined;
+  private readonly term: TermLimit | undefined;
   /**
    * The quorum certificate with the highest view (highQC in the HotStuff paper). Undefined while only the epoch's root
    * is certified.
    */
   private certificate: QuorumCertificate | undefined;
-  /** The timeout certificate of the previous view, if that certificate started the current view. */
+  /** The timeout certificate that started the current view, if any. */
   private timeoutCertificate: TimeoutCertificate | undefined;
   private mustPropose = false;
   /** The highest view in which this member has timed out. */
@@ -53,6 +59,8 @@ export class Views {
   private timedView: View | undefined;
   /** The view's whole timeout, if the timer was set to a shorter time because its leaders are slow. Otherwise 0. */
   private shortenedFromMs = 0;
+  /** True if this member was disconnected or far behind when the view timer last started or expired. */
+  private isOutOfTouch = false;
 
   constructor(
     private readonly context: Context,
@@ -64,7 +72,8 @@ export class Views {
       baseMs: () => context.timeouts.viewMs,
       maxMs: context.config.viewChangeTimeoutMaxMs,
     });
-    this.pace = new ViewPace(context);
+    if (context.committee.hasLongTerms) this.term = new TermLimit(context);
+    else this.pace = new ViewPace(context);
     this.syncContext();
   }
 
@@ -110,8 +119,11 @@ export class Views {
 
   /** Processes verified certificates. A certificate is valid regardless of the member that delivered it. */
   learn({ justify, timeouts }: ViewProof): void {
+    const { context } = this;
+    const before = context.view;
     if (justify !== undefined) this.onCertificate(justify);
     if (timeouts !== undefined) this.onTimeoutCertificate(timeouts);
+    if (context.view > before && this.limitsLeaders && this.term?.isOver === true) this.giveUp(context.view, 'term');
   }
 
   private onCertificate(certificate: QuorumCertificate): void {
@@ -121,7 +133,8 @@ export class Views {
     const mustPropose = !isHere || this.chain.hasUndecided(digest) || this.endsEpoch;
     this.apply(certificate);
     if (!this.pacemaker.onCertified(view)) return;
-    this.pace.end(true);
+    this.pace?.end(true);
+    this.term?.onViewEnded(this.pacemaker.view);
     this.timeoutCertificate = undefined;
     this.mustPropose = mustPropose;
     this.syncContext();
@@ -129,7 +142,8 @@ export class Views {
 
   private onTimeoutCertificate(timeouts: TimeoutCertificate): void {
     if (!this.pacemaker.onTimeoutCertificate(timeouts.view)) return;
-    this.pace.end(false);
+    this.pace?.end(false);
+    this.term?.onViewEnded(this.pacemaker.view);
     this.timeoutCertificate = timeouts;
     // The new leader must propose even if its pool is empty. A quorum timed out, which shows that those members were
     // waiting for a proposal.
@@ -164,10 +178,19 @@ export class Views {
     if (earlier !== undefined && earlier.view >= view) return;
     this.timeouts.set(sender, message);
     // If the view's own leader has timed out, the view cannot succeed, so time out immediately.
-    if (view === this.context.view && sender === this.context.leader) this.giveUp(view, 'joined');
+    if (view === this.context.view && sender === this.context.leader) this.giveUp(view, this.reasonToJoin);
     const { join, complete } = this.pacemaker.onTimeout(sender, view);
-    if (join !== undefined) this.giveUp(join, 'joined');
+    if (join !== undefined) this.giveUp(join, this.reasonToJoin);
     if (complete !== undefined) this.onTimeoutCertificate(this.certificateOf(complete));
+  }
+
+  /** A TIMEOUT states no reason. If it comes long before the view's timer expires, the change is taken as planned. */
+  private get reasonToJoin(): LeavingReason {
+    if (this.term === undefined) return 'joined';
+    const { at, view, timeouts } = this.context;
+    const timed = this.timedView === view ? this.timed : undefined;
+    const lengthMs = Math.min(timed?.lengthMs ?? Infinity, timeouts.viewMs);
+    return timed === undefined || at - timed.startedAt < PLANNED_SHARE * lengthMs ? 'term' : 'joined';
   }
 
   private certificateOf(view: View): TimeoutCertificate {
@@ -185,8 +208,11 @@ export class Views {
   giveUp(view: View, reason: LeavingReason): void {
     const { context } = this;
     if (!context.votes || view !== context.view || view <= this.timedOutThrough) return;
+    // A member that times out alone may do so in every view of a long term. It reports only the first one.
+    const isRepeated =
+      this.timedOutThrough > ROOT_VIEW && view < context.committee.viewAfterTimeout(this.timedOutThrough);
     this.markTimedOut(view);
-    context.emit({ kind: 'viewLeft', view, reason });
+    if (!isRepeated) context.emit({ kind: 'viewLeft', view, reason });
     const { view: newest, digest } = this.newest;
     const highest = { view: newest, digest };
     context.vote({
@@ -223,7 +249,8 @@ export class Views {
    */
   abstain(): View {
     const { context, safety } = this;
-    const through = (Math.max(context.view, safety.state.votedView) + TORN_VIEWS) as View;
+    let through = Math.max(context.view, safety.state.votedView) as View;
+    for (let step = 0; step < TORN_VIEWS; step++) through = context.committee.viewAfterTimeout(through);
     safety.voted(through);
     context.emit({ kind: 'persist', record: { kind: 'abstention', epoch: context.committee.epoch, through } });
     context.emit({ kind: 'viewLeft', view: context.view, reason: 'torn-log' });
@@ -261,22 +288,29 @@ export class Views {
   /** Runs after every event. Starts one timer per view while progress is expected, and cancels the timer otherwise. */
   updateTimer(touch: Connectivity): void {
     const { view } = this.context;
-    if (!this.expectsProgress) {
+    const { expectsProgress } = this;
+    if (!expectsProgress) {
       if (this.timedView !== undefined) this.context.emit({ kind: 'cancelTimer', timer: 'progress' });
       this.timed = undefined;
       this.timedView = undefined;
-      this.pace.cancel();
+      this.pace?.cancel();
     } else if (this.timedView !== view) {
       const absentMs = this.pacemaker.lengthMs * ABSENT_SHARE;
       const lengthMs = this.areLeadersReachable(touch) ? this.pacemaker.lengthMs : absentMs;
-      this.pace.start();
+      this.pace?.start();
+      this.isOutOfTouch = touch.isOutOfTouch;
       this.startTimer(lengthMs, Math.min(lengthMs, Math.max(absentMs, this.paceLeftMs)));
     }
+    this.term?.update(expectsProgress && !this.isOutOfTouch);
   }
 
   /** If more views have failed than faulty members can explain, the network is slow, and only the timeout applies. */
+  private get limitsLeaders(): boolean {
+    return this.pacemaker.failedViews < VIEWS_PER_MEMBER * this.context.committee.f;
+  }
+
   private get paceLeftMs(): number {
-    return this.pacemaker.failedViews < VIEWS_PER_MEMBER * this.context.committee.f ? this.pace.leftMs : Infinity;
+    return this.limitsLeaders ? (this.pace?.leftMs ?? Infinity) : Infinity;
   }
 
   /**
@@ -284,9 +318,10 @@ export class Views {
    * again after each STATUS interval.
    */
   onTimer(touch: Connectivity): void {
+    this.isOutOfTouch = touch.isOutOfTouch;
     if (!this.expectsProgress) this.timedView = undefined;
-    else if (touch.isOutOfTouch) {
-      this.pace.cancel();
+    else if (this.isOutOfTouch) {
+      this.pace?.cancel();
       this.startTimer(this.context.config.statusIntervalMs);
     } else this.extendOrGiveUp(touch);
   }

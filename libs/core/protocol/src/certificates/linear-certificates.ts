@@ -29,8 +29,8 @@ export interface TimeoutCertificate {
 }
 
 /**
- * The proof that a HotStuff view has started (Spec §4.2): either a quorum certificate or a timeout certificate for the
- * previous view.
+ * The proof that a HotStuff view has started (Spec §4.2): either a quorum certificate for the previous view, or a
+ * timeout certificate.
  */
 export interface ViewProof {
   /**
@@ -38,7 +38,7 @@ export interface ViewProof {
    */
   readonly justify: QuorumCertificate | undefined;
   /**
-   * The timeout certificate of the previous view. Undefined in view 1. Also undefined if `justify` certifies a block
+   * The timeout certificate that starts the view. Undefined in view 1. Also undefined if `justify` certifies a block
    * from the previous view.
    */
   readonly timeouts: TimeoutCertificate | undefined;

@@ -88,10 +88,10 @@ export function checkViewProof(
         : 'the message has neither a quorum certificate nor a timeout certificate for the previous view',
     );
   if (timeouts !== undefined) {
-    if (timeouts.view !== view - 1)
+    if (committee.viewAfterTimeout(timeouts.view) !== view)
       return reject(
         'malformed',
-        `the timeout certificate is for view ${String(timeouts.view)}, not ${String(view - 1)}`,
+        `the timeout certificate is for view ${String(timeouts.view)}, and does not start view ${String(view)}`,
       );
     const newest = timeouts.timeouts.reduce((most, { highest }) => Math.max(most, highest.view), 0);
     if (justified < newest)

@@ -13,6 +13,8 @@ import { faultyWeightMax, quorumByCount, quorumByWeight } from './quorum';
  * collector of the third certificate, so nothing would be decided.
  */
 const VIEWS_PER_LEADER: Readonly<Record<EngineName, number>> = { pbft: 1, hotstuff: 2 };
+/** With long terms, the few views that a faulty member can spoil are a small part of each rotation (ADR 62). */
+const VIEWS_PER_LONG_TERM = 128;
 
 /** A validated member table with its quorum arithmetic and leader schedule. Immutable. */
 export class Committee {
@@ -29,6 +31,10 @@ export class Committee {
    * vote for it (Spec §3.7).
    */
   readonly hasFastPath: boolean;
+  /** True if a HotStuff leader has many views, and a timeout certificate skips the rest of them (Spec §4.6). */
+  readonly hasLongTerms: boolean;
+  /** The number of consecutive views that make up one leader's term. */
+  readonly viewsPerTerm: number;
   readonly hash: Digest;
   private readonly indexes = new Map<string, MemberIndex>();
   private readonly schedule: readonly MemberIndex[];
@@ -47,6 +53,8 @@ export class Committee {
     this.voters = this.indexesInOrder.filter((member) => this.isVoter(member));
     this.hasFastPath =
       table.engine === 'pbft' && table.certificateForm === 'signature-list' && supports(table, 'fastPath');
+    this.hasLongTerms = table.engine === 'hotstuff' && supports(table, 'longTerms');
+    this.viewsPerTerm = this.hasLongTerms ? VIEWS_PER_LONG_TERM : VIEWS_PER_LEADER[table.engine];
     this.hash = epochTableHash(hash, table);
     table.members.forEach((member, index) => this.indexes.set(member.nodeId, index as MemberIndex));
     this.schedule = leaderSchedule(table);
@@ -73,8 +81,22 @@ export class Committee {
 
   /** Returns the leader of a view, from the epoch's repeating schedule (Spec §5). An isolated member never leads. */
   leaderOf(view: View): MemberIndex {
-    const turn = Math.floor(view / VIEWS_PER_LEADER[this.table.engine]);
-    return this.schedule[turn % this.schedule.length] as MemberIndex;
+    return this.schedule[this.termOf(view) % this.schedule.length] as MemberIndex;
+  }
+
+  /** Returns the number of the term that contains a view. */
+  termOf(view: View): number {
+    return Math.floor(view / this.viewsPerTerm);
+  }
+
+  /** Returns the first view of the term after the one that contains `view`. */
+  nextTermAfter(view: View): View {
+    return ((this.termOf(view) + 1) * this.viewsPerTerm) as View;
+  }
+
+  /** Returns the view that a timeout certificate for `view` starts (Spec §4.6). */
+  viewAfterTimeout(view: View): View {
+    return this.hasLongTerms ? this.nextTermAfter(view) : ((view + 1) as View);
   }
 
   /** Returns true if the member is in the member table and is not isolated, so that its signatures count. */

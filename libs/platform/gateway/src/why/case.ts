@@ -108,13 +108,11 @@ export class WhyCase {
     return swarm.members[committee.leaderOf(Math.max(state.view, state.promisedView) as View)];
   }
 
-  /** The member that leads after the current leader. With HotStuff, each leader has two consecutive views. */
+  /** The member that leads after the current leader. */
   get nextLeader(): NodeId | undefined {
     const { state, committee } = this.input;
-    const view = Math.max(state.view, state.promisedView);
-    const leader = committee.leaderOf(view as View);
-    const next = committee.leaderOf((view + 1) as View);
-    return this.name(next === leader && this.isLinear ? committee.leaderOf((view + 2) as View) : next);
+    const view = Math.max(state.view, state.promisedView) as View;
+    return this.name(committee.leaderOf(committee.nextTermAfter(view)));
   }
 
   name(member: MemberIndex): NodeId | undefined {

@@ -31,7 +31,7 @@ import { decodeDecision, encodeDecision } from '@concordat/records';
 import type { Append } from '../world/append';
 import type { EpochHistory } from '../world/epoch-history';
 import type { Blame, Checker } from '../watch';
-import { leaderOf, tooLight } from './weights';
+import { leaderOf, tooLight, viewAfterTimeout } from './weights';
 
 /**
  * Checks that every certificate that a correct member decides with, stores or sends is valid under the member table of
@@ -102,7 +102,8 @@ export class CertificatesChecker implements Checker {
     const justified = justify?.view ?? 0;
     const newest = Math.max(0, ...(timeouts?.timeouts ?? []).map(({ highest }) => highest.view));
     const entered =
-      justified + 1 === view || (timeouts !== undefined && timeouts.view + 1 === view && newest <= justified);
+      justified + 1 === view ||
+      (timeouts !== undefined && viewAfterTimeout(committee, timeouts.view) === view && newest <= justified);
     if (!entered)
       this.blame(
         'view-proof',

@@ -1,9 +1,16 @@
-import type { Committee, MemberIndex, View } from '@concordat/protocol';
+import { supports, type Committee, type MemberIndex, type View } from '@concordat/protocol';
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + number, 0);
 
 /** The number of consecutive views that one leader gets. */
 const VIEWS_IN_A_ROW = { pbft: 1, hotstuff: 2 } as const;
+const LONG_TERM_VIEWS = 128;
+
+const hasLongTerms = ({ table }: Committee): boolean => table.engine === 'hotstuff' && supports(table, 'longTerms');
+
+/** Returns the view that a timeout certificate starts, computed independently of the members' code. */
+export const viewAfterTimeout = (committee: Committee, view: View): number =>
+  hasLongTerms(committee) ? view - (view % LONG_TERM_VIEWS) + LONG_TERM_VIEWS : view + 1;
 
 /**
  * Returns the leader of a view. For round-robin election, it is computed independently of the members' code: the
@@ -13,7 +20,8 @@ export function leaderOf(committee: Committee, view: View): MemberIndex {
   const { engine, members, leaderElection } = committee.table;
   if (leaderElection !== 'round-robin') return committee.leaderOf(view);
   const able = committee.indexesInOrder.filter((index) => members[index]?.isolated === false);
-  return able[Math.floor(view / VIEWS_IN_A_ROW[engine]) % able.length] ?? (0 as MemberIndex);
+  const inARow = hasLongTerms(committee) ? LONG_TERM_VIEWS : VIEWS_IN_A_ROW[engine];
+  return able[Math.floor(view / inARow) % able.length] ?? (0 as MemberIndex);
 }
 
 /**

@@ -85,7 +85,7 @@ export class StaleLeader implements Adversary {
 
   private staler(message: Signed<BlockProposal>): ViewProof | undefined {
     const { random } = this.tools;
-    const before = (message.view - 1) as View;
+    const before = message.timeouts?.view ?? ((message.view - 1) as View);
     const older = this.observed.certificates.filter(({ view }) => view < (message.justify?.view ?? 0));
     const justify = random.chance(0.3) || older.length === 0 ? undefined : random.pick(older);
     if (message.timeouts !== undefined)

@@ -56,7 +56,7 @@ export class DoubleTimeouts implements Adversary {
    * accept.
    */
   private another({ view, justify, timeouts }: Signed<Timeout>): Signed | undefined {
-    const oldest = this.observed.oldestEnd((view - 1) as View);
+    const oldest = this.observed.oldestEnd(timeouts?.view ?? ((view - 1) as View));
     if (oldest !== undefined && oldest.justify?.digest !== justify?.digest)
       return signTimeout(this.tools, view, oldest);
     if (timeouts === undefined) return undefined;
