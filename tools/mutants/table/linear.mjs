@@ -107,12 +107,12 @@ export const LINEAR = [
   {
     name: 'linear-leader-for-ever',
     section: '4',
-    rule: 'Leaders rotate, so a leader can censor requests for at most two views.',
+    rule: 'Leaders rotate, so a leader can censor requests for at most one term.',
     patches: [
       patch(
         'protocol/epochs/committee',
-        'const turn = Math.floor(',
-        "const turn = this.table.engine === 'hotstuff' ? 0 : Math.floor(",
+        'this.schedule[this.termOf(view) %',
+        "this.schedule[(this.table.engine === 'hotstuff' ? 0 : this.termOf(view)) %",
       ),
     ],
     killers: [
@@ -304,8 +304,8 @@ export const LINEAR = [
     patches: [
       patch(
         'protocol/certificates/quorum-certificates',
-        'if (timeouts.view !== view - 1)',
-        'if (timeouts.view > view - 1)',
+        'viewAfterTimeout(timeouts.view) !== view',
+        'viewAfterTimeout(timeouts.view) > view',
       ),
     ],
     killers: [test('protocol/certificates/quorum-certificates')],

@@ -7,8 +7,7 @@ import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
 import { testCommittee, testLedger } from './fixtures';
 
 /** Returns the context of a member that waits for its leader to end the epoch. */
-export function contextOfEndingEpoch(timeouts: Timeouts): Context {
-  const committee = testCommittee();
+export function contextOfEndingEpoch(timeouts: Timeouts, committee = testCommittee()): Context {
   const pool = new Pool({ envelopesMax: 1, bytesMax: 1, members: committee.n });
   const epochs = new Epochs(portableHash, committee.table);
   const context = new Context(

@@ -281,14 +281,14 @@ describe('proof that a HotStuff view has started', () => {
       8,
       { justify, timeouts: timeoutsOf(6, named, named, named) },
       'malformed',
-      'the timeout certificate is for view 6, not 7',
+      'the timeout certificate is for view 6, and does not start view 8',
     ],
     [
       'a timeout certificate for the same view',
       8,
       { justify, timeouts: timeoutsOf(8, named, named, named) },
       'malformed',
-      'the timeout certificate is for view 8, not 7',
+      'the timeout certificate is for view 8, and does not start view 8',
     ],
     [
       'a certificate older than one that a timeout names',
@@ -330,6 +330,25 @@ describe('proof that a HotStuff view has started', () => {
   it.each(rows)('is rejected with %s', (_, inView, proof, code, reason) =>
     expect(check(inView, proof)).toMatchObject({ code, reason }),
   );
+});
+
+describe('with long terms, a timeout certificate', () => {
+  const long = createSwarm({ engine: 'hotstuff', table: { protocol: 6 } });
+
+  it.each([
+    [7, 128, true],
+    [127, 128, true],
+    [128, 256, true],
+    [7, 8, false],
+    [7, 129, false],
+    [7, 256, false],
+    [128, 128, false],
+  ])('for view %d starts view %d: %s', (ended, started, isValid) => {
+    const timeouts = [0, 1, 2].map((sender) => new Forger(long).timeout(sender, long.root, { view: ended }));
+    const proof = { justify: undefined, timeouts: { view: view(ended), timeouts } };
+    const rejection = checkViewProof(long.committee, portableHash, view(started), proof, long.context);
+    expect(rejection?.code).toBe(isValid ? undefined : 'malformed');
+  });
 });
 
 describe('HotStuff proposals', () => {
@@ -453,7 +472,11 @@ describe('HotStuff TIMEOUT messages', () => {
       { justify: undefined },
       "the TIMEOUT's highest block is not the block that its quorum certificate certifies",
     ],
-    ['a timeout certificate for the wrong view', { view: view(10) }, 'the timeout certificate is for view 7, not 9'],
+    [
+      'a timeout certificate for the wrong view',
+      { view: view(10) },
+      'the timeout certificate is for view 7, and does not start view 10',
+    ],
     [
       'no certificate for the previous view',
       { timeouts: undefined },

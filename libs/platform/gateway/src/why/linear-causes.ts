@@ -21,7 +21,7 @@ const collectorSilent: Rule = (found) => {
   return {
     reason: `The votes of view ${String(state.view)} are sent to ${collector.nodeId}, which leads the next view and ${how}.`,
     help: [
-      `Members will abandon this view, and then each view that ${collector.nodeId} leads. This member abandons its view ${soon(found)}.`,
+      `Members will abandon this view, and then the term of ${collector.nodeId}. This member abandons its view ${soon(found)}.`,
     ],
   };
 };

@@ -31,7 +31,9 @@ function restart(scene: ReadScene, member: number): void {
  * then a quorum that could sign `old`.
  */
 function withUnexecutedVote(scene: ReadScene): ReadScene {
-  scene.impose(NO_CATCH_UP, lost({ to: [VOTER], kinds: ['commit'] }), ...cutOff(CUT_OFF));
+  // In HotStuff, each of the two writes takes four blocks, and the last one announces the decision.
+  const announcement = lost({ to: [VOTER], kinds: ['proposal'], sequence: scene.log.sequence + 7 });
+  scene.impose(NO_CATCH_UP, lost({ to: [VOTER], kinds: ['commit'] }), announcement, ...cutOff(CUT_OFF));
   scene.put('new', CURRENT);
   scene.impose(...cutOff(VOTER));
   return scene;
