@@ -54,6 +54,13 @@ export const SLOW_LEADERS = [
     killers: [test('pbft/terms')],
   },
   {
+    name: 'lag-keeps-leader',
+    section: '3.8',
+    rule: 'A leader cannot keep its view by keeping a member behind the stable checkpoint.',
+    patches: [patch('pbft/terms', '(this.term?.stable ?? 0)', 'this.context.stable')],
+    killers: [test('pbft/terms')],
+  },
+  {
     name: 'term-begins-at-new-view',
     section: '3.8',
     rule: 'A term includes the wait for its NEW-VIEW.',

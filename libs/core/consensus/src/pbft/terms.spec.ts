@@ -1,3 +1,4 @@
+import { sequence, ZERO_DIGEST } from '@concordat/protocol';
 import { PacedMember } from '../testing/paced-member';
 
 const TERM_MS = 5_000;
@@ -11,6 +12,12 @@ function enterNextView(member: PacedMember, delayMs: number): PacedMember {
   for (const message of others) member.receive(message);
   const own = member.signed.findLast(({ kind }) => kind === 'viewChange')!;
   return member.pass(delayMs).receive(member.newView(1, [...others, own], []));
+}
+
+/** Makes a checkpoint stable that the member has not executed. */
+function leaveBehind(member: PacedMember): void {
+  const content = { stateDigest: ZERO_DIGEST, boundary: sequence(0), nextTableHash: ZERO_DIGEST };
+  for (const sender of member.running) member.from(sender, { kind: 'checkpoint', sequence: sequence(1024), content });
 }
 
 describe("a PBFT leader's term", () => {
@@ -66,6 +73,17 @@ describe('after the term, a PBFT member', () => {
     const backup = new PacedMember(3);
     backup.running = [0, 2];
     expect(requested(backup.pass(TERM_MS), sender, 2).promisedView).toBe(2);
+  });
+
+  it.each([
+    ['stays if it still lacks a checkpoint from before the term', true, 1],
+    ['leaves although it lacks a checkpoint from this term', false, 2],
+  ])('%s', (_, isBefore, promised) => {
+    const backup = new PacedMember(3);
+    if (isBefore) leaveBehind(backup);
+    enterNextView(backup, 0);
+    if (!isBefore) leaveBehind(backup);
+    expect(requested(backup, 2, 2).pass(TERM_MS).promisedView).toBe(promised);
   });
 
   it('skips no leader after a pause of its own', () => {

@@ -1,4 +1,4 @@
-import type { View, ViewChange } from '@concordat/protocol';
+import type { Sequence, View, ViewChange } from '@concordat/protocol';
 import type { Context } from '../member/context';
 import type { Connectivity } from '../member/engine';
 import type { LeavingReason } from '../replica';
@@ -13,7 +13,7 @@ const TIMEOUTS_PER_TERM = 10;
  * claim costs one view change per term, and a faulty leader gets no more time than each honest one.
  */
 export class Terms {
-  private term: { readonly view: View; readonly startedAt: number } | undefined;
+  private term: { readonly view: View; readonly startedAt: number; readonly stable: Sequence } | undefined;
   private touch: Connectivity | undefined;
 
   constructor(
@@ -59,11 +59,11 @@ export class Terms {
 
   /** A term includes the wait for NEW-VIEW, because the new leader can prolong that wait. */
   private beginTerm(requests: readonly ViewChange[]): void {
-    const { at, active, committee, promisedView } = this.context;
+    const { at, active, committee, promisedView, stable } = this.context;
     if (this.term?.view === promisedView) return;
     const senders = requests.filter(({ view }) => view >= promisedView).map(({ sender }) => sender);
     if (!active && !committee.isQuorum(senders)) return;
-    this.term = { view: promisedView, startedAt: at };
+    this.term = { view: promisedView, startedAt: at, stable };
     this.pace.reset();
   }
 
@@ -72,10 +72,13 @@ export class Terms {
     return committee.isQuorum(committee.voters.filter((member) => this.touch?.isReachable(member) === true));
   }
 
-  /** A member that lacks the stable state must not start a rotation, in which it could not lead. */
+  /**
+   * A member that is far behind must not start a rotation, in which it could not lead. The newest stable checkpoint is
+   * no measure of that, because a leader can keep it ahead of a member to which it sends no proposals.
+   */
   private get mayLeave(): boolean {
-    const { active, boundary, ledger, stable } = this.context;
-    return active && boundary === 0 && ledger.executed >= stable && this.elapsedShare >= 1;
+    const { active, boundary, ledger } = this.context;
+    return active && boundary === 0 && ledger.executed >= (this.term?.stable ?? 0) && this.elapsedShare >= 1;
   }
 
   private get elapsedShare(): number {
