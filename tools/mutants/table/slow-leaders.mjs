@@ -29,7 +29,14 @@ export const SLOW_LEADERS = [
     name: 'one-request-excuses-all',
     section: '3.8',
     rule: 'A leader is allowed time only for the fraction of the waiting requests that it serves.',
-    patches: [patch('pbft/leader-pace', ' * (1 - this.waiting.size / before)', '')],
+    patches: [patch('pbft/leader-pace', 'requestMs * served', 'requestMs')],
+    killers: [test('pbft/leader-pace')],
+  },
+  {
+    name: 'last-requests-earn-more',
+    section: '3.8',
+    rule: 'A leader earns no more time by ordering the waiting requests one by one.',
+    patches: [patch('pbft/leader-pace', 'if (count < waiting.size) ', '')],
     killers: [test('pbft/leader-pace')],
   },
   {

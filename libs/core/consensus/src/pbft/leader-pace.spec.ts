@@ -31,6 +31,16 @@ describe("after a leader's term, a PBFT backup", () => {
     expect(backup.serve(30, 25).promisedView).toBe(1);
   });
 
+  it('leaves a leader that collects the requests, and then orders them one by one', () => {
+    const backup = new PacedMember(3).pass(TERM_MS);
+    for (let pauses = 0; pauses < 10 && backup.promisedView === 0; pauses++) {
+      const envelopes = Array.from({ length: 16 }, () => backup.request());
+      backup.pass(90);
+      for (const envelope of envelopes) backup.decide(envelope);
+    }
+    expect(backup.promisedView).toBe(1);
+  });
+
   it('does not measure the leader by requests that the leader may lack', () => {
     const backup = new PacedMember(3).pass(TERM_MS);
     for (let count = 0; count < 5; count++) {

@@ -21,8 +21,11 @@ const SMOOTHING = 1 / 8;
  * contains no time that a leader can prolong by delaying messages.
  */
 export class LeaderPace implements LeaderWatch {
-  /** The envelopes that this member has admitted and sent to a leader, oldest first. */
-  private readonly waiting = new Set<Digest>();
+  /**
+   * The envelopes that this member has admitted and sent to a leader, oldest first, each with the largest number of
+   * them that has waited together with it.
+   */
+  private readonly waiting = new Map<Digest, number>();
   private latenessMs = 0;
   /** The readings of both clocks at the last update of the lateness. */
   private readonly measured = { at: 0, idleMs: 0 };
@@ -39,7 +42,7 @@ export class LeaderPace implements LeaderWatch {
 
   onSent(envelopes: readonly Envelope[]): void {
     this.addWait();
-    for (const { id } of envelopes) this.waiting.add(id);
+    for (const { id } of envelopes) this.waiting.set(id, 1);
   }
 
   /** Call this when this member's own proposal is durable, so that a slow disk does not lengthen the reference. */
@@ -59,20 +62,28 @@ export class LeaderPace implements LeaderWatch {
     this.timed = undefined;
   }
 
-  /** Allows the leader the time for one request, multiplied by the fraction of the waiting envelopes that it served. */
+  /**
+   * Allows the leader the time for one request, divided among the envelopes that have waited together. With the number
+   * that still waits, a leader would earn 1/w + ... + 1/2 + 1 times as much by ordering w envelopes one by one.
+   */
   onExecuted(envelopes: readonly Envelope[]): void {
-    const before = this.waiting.size;
-    if (before === 0) return;
+    const { waiting } = this;
+    if (waiting.size === 0) return;
     this.addWait();
-    for (const { id } of envelopes) this.waiting.delete(id);
+    for (const [id, count] of waiting) if (count < waiting.size) waiting.set(id, waiting.size);
+    let served = 0;
+    for (const { id } of envelopes) {
+      served += 1 / (waiting.get(id) ?? Infinity);
+      waiting.delete(id);
+    }
     const requestMs = ROUNDS_PER_REQUEST * (this.context.timeouts.roundTripMs() + this.voteMs);
-    this.latenessMs = Math.max(0, this.latenessMs - requestMs * (1 - this.waiting.size / before));
+    this.latenessMs = Math.max(0, this.latenessMs - requestMs * served);
   }
 
   /** Runs after every event. Drops the oldest envelopes if they no longer wait, as after a state transfer. */
   update(): void {
     const { pool, ledger } = this.context;
-    for (const id of this.waiting) {
+    for (const id of this.waiting.keys()) {
       const envelope = pool.get(id);
       if (envelope !== undefined && !isExecuted(ledger, envelope)) return this.addWait();
       this.waiting.delete(id);
