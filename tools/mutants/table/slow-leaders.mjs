@@ -105,6 +105,13 @@ export const SLOW_LEADERS = [
     ],
   },
   {
+    name: 'timed-envelope-waits-in-backlog',
+    section: '3.8',
+    rule: "A leader proposes the envelope for which another member's timer runs, ahead of its backlog.",
+    patches: [patch('member/transfer/catch-up', 'context.pool.expedite(oldest, sender)', 'void oldest')],
+    killers: [test('pbft/terms')],
+  },
+  {
     name: 'first-relay-owns-envelope',
     section: '3.8',
     rule: 'An envelope belongs to the backlog of each member that relays it.',

@@ -52,7 +52,7 @@ describe('the mempool of signed request bundles', () => {
     const missed = (index: number): void => {
       const envelope = envelopeOf(`flood${String(index)}`, { count: 10 });
       pool.admit(envelope, other);
-      pool.expedite(envelope.id);
+      pool.expedite(envelope.id, other);
     };
     pool.admit(envelopeOf('waits'), self);
     for (let i = 0; i < 20; i++) missed(i);
@@ -67,7 +67,7 @@ describe('the mempool of signed request bundles', () => {
     for (let i = 0; i < 20; i++) large.admit(envelopeOf(`large${String(i)}`, { count: 10 }), other);
     const overdue = envelopeOf('overdue');
     large.admit(overdue, self);
-    large.expedite(overdue.id);
+    large.expedite(overdue.id, other);
     expect([1, 2, 3].flatMap((at) => large.take(at as Sequence, 10, 1 << 20).map(name))).toContain('overdue');
   });
 

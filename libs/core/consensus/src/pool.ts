@@ -69,8 +69,8 @@ export class Pool {
   private readonly common = new Set<Digest>();
   /** The envelopes that are not yet proposed: one queue per priority, each in order of arrival. */
   private readonly unproposed: readonly Map<Digest, Entry>[] = PRIORITIES.map(() => new Map<Digest, Entry>());
-  /** The envelopes for which another member has waited a long time. They form a backlog of their own. */
-  private readonly overdue = new Map<Digest, Entry>();
+  /** The envelope for which each other member has waited longest. These envelopes form a backlog of their own. */
+  private readonly overdue = new Map<MemberIndex, Digest>();
   private readonly shares = new Map<MemberIndex, Share>();
   private readonly fairOrder = new FairOrder<Backlog>();
   private heldBytes = 0;
@@ -149,12 +149,11 @@ export class Pool {
   }
 
   /**
-   * Gives an envelope priority in the next batches. Call this when another member has waited a long time for the
-   * envelope, because that member's progress timer is running.
+   * Gives priority to the envelope for which a member's progress timer runs, even if it arrives here later. A faulty
+   * member can relay an envelope to the backups alone, or to the leader behind a long backlog.
    */
-  expedite(id: Digest): void {
-    const entry = this.entries.get(id);
-    if (entry !== undefined && entry.proposedAt === undefined) this.overdue.set(id, entry);
+  expedite(id: Digest, member: MemberIndex): void {
+    this.overdue.set(member, id);
   }
 
   /**
@@ -310,12 +309,15 @@ export class Pool {
   /** Returns the envelopes that are not yet proposed, by backlog and oldest first. */
   private backlogs(): Map<Backlog, Entry[]> {
     const backlogs = new Map<Backlog, Entry[]>();
-    if (this.overdue.size > 0) backlogs.set('overdue', [...this.overdue.values()]);
     const add = (key: Backlog, entry: Entry): void => {
       const backlog = backlogs.get(key);
       if (backlog === undefined) backlogs.set(key, [entry]);
       else backlog.push(entry);
     };
+    for (const id of new Set(this.overdue.values())) {
+      const entry = this.entries.get(id);
+      if (entry !== undefined && entry.proposedAt === undefined) add('overdue', entry);
+    }
     for (const entry of this.entries.values()) {
       if (entry.proposedAt !== undefined) continue;
       add(entry.origin ?? 'proposals', entry);
@@ -364,7 +366,6 @@ export class Pool {
 
   /** Removes the entry from the queue of unproposed envelopes, if it is there. */
   private dequeue({ envelope, priority }: Entry): void {
-    this.overdue.delete(envelope.id);
     if (this.unproposed[priority]?.delete(envelope.id) !== true) return;
     this.unproposedRequests -= envelope.summary.count;
     this.unproposedBytes -= envelope.bytes.length;

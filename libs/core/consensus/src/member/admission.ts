@@ -13,7 +13,6 @@ import {
   type Rejection,
 } from '@concordat/protocol';
 import { isExecuted } from '../ledger';
-import type { CatchUp } from './transfer/catch-up';
 import type { Context } from './context';
 import type { Executor } from './executor';
 import { type Relay } from './relay';
@@ -23,7 +22,6 @@ export class Admission {
   constructor(
     private readonly context: Context,
     private readonly executor: Executor,
-    private readonly catchUp: CatchUp,
     private readonly relay: Relay,
   ) {}
 
@@ -53,7 +51,6 @@ export class Admission {
     if (this.isForgotten(envelope)) return;
     this.admit(envelope, origin);
     this.context.pool.setCommon(envelope.id, true);
-    if (this.catchUp.wasAskedFor(envelope.id)) this.context.pool.expedite(envelope.id);
   }
 
   /** Carries an unexecuted envelope over from the previous epoch's pool, even if that exceeds the pool's limits. */

@@ -1,4 +1,6 @@
-import { sequence, ZERO_DIGEST } from '@concordat/protocol';
+import { sequence, view, ZERO_DIGEST } from '@concordat/protocol';
+import { Driver } from '../testing/driver';
+import { envelopeOf } from '../testing/fixtures';
 import { PacedMember } from '../testing/paced-member';
 
 const TERM_MS = 5_000;
@@ -31,6 +33,21 @@ describe("a PBFT leader's term", () => {
     const member = requested(new PacedMember(self), 2).pass(TERM_MS - 1);
     expect(member.promisedView).toBe(0);
     expect(member.pass(1).promisedView).toBe(1);
+  });
+
+  it('is not shortened by a member that shows a backup only the end of its backlog', () => {
+    const leader = new Driver(0, { config: { batchSize: 4, pipelineDepth: 1 } }).start();
+    const start = { view: view(0), sequence: sequence(0) };
+    const backlog = Array.from({ length: 20 }, (_, index) => envelopeOf(`backlog ${String(index)}`));
+    const last = envelopeOf('last');
+    leader.from(3, { kind: 'requests', ...start, envelopes: [...backlog, last] });
+    leader.from(1, {
+      ...{ kind: 'status', ...start, promisedView: view(0), headDigest: ZERO_DIGEST },
+      ...{ stableSequence: sequence(0), oldestSequence: sequence(1) },
+      ...{ slots: [], waiting: [last.id], unheard: [], viewChangesHeld: [] },
+    });
+    const proposal = leader.drained().signed.find((message) => message.kind === 'prePrepare');
+    expect(proposal?.batch?.envelopes.map(({ id }) => id)).toContain(last.id);
   });
 
   it('does not end the view if no member requests that', () => {

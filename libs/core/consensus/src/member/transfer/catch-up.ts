@@ -85,8 +85,6 @@ export class CatchUp implements Connectivity {
   private rotation = 0;
   /** If an item must come from a specific member, its key also names that member. */
   private readonly asked = new ItemRequests();
-  /** The envelopes that were requested from each member in response to its last STATUS. */
-  private readonly askedEnvelopes = new Map<MemberIndex, ReadonlySet<Digest>>();
   private listeningSince: Millis | undefined;
   private readonly rateLimit = new FetchRateLimit();
   private readonly heartbeat: Heartbeat;
@@ -153,12 +151,6 @@ export class CatchUp implements Connectivity {
   private silentFrom(member: MemberIndex): Millis {
     const peer = this.peers.get(member);
     return peer === undefined ? (this.listeningSince ?? this.context.at) : this.quiet.silentFrom(peer);
-  }
-
-  /** Returns true if this member requested the envelope because a peer's last STATUS listed it as waiting. */
-  wasAskedFor(id: Digest): boolean {
-    for (const ids of this.askedEnvelopes.values()) if (ids.has(id)) return true;
-    return false;
   }
 
   /**
@@ -301,6 +293,8 @@ export class CatchUp implements Connectivity {
       unheard: message.unheard,
       ...(message.quietIntervalMs === undefined ? {} : { quietIntervalMs: message.quietIntervalMs }),
     });
+    const [oldest] = message.waiting;
+    if (oldest !== undefined) context.pool.expedite(oldest, sender);
     const answered = this.answeredAt.get(sender);
     // A STATUS cannot reflect a response that was sent less than a round trip ago.
     const intervalMs = Math.max(ANSWER_INTERVAL_MS, context.timeouts.roundTripMs());
@@ -476,7 +470,6 @@ export class CatchUp implements Connectivity {
     const before = this.waitingBefore.get(message.sender);
     this.waitingBefore.set(message.sender, new Set(message.waiting));
     const unknown = message.waiting.filter((id) => before?.has(id) === true && this.context.pool.get(id) === undefined);
-    this.askedEnvelopes.set(message.sender, new Set(unknown));
     if (unknown.length > 0) this.ask(message.sender, { envelopes: unknown });
   }
 }
