@@ -1,8 +1,8 @@
 import { type StatusPort } from './member-port';
 
 /**
- * Returns whether this member is the leader and the other members can continue under the next leader. HotStuff needs no
- * handover, because its leader rotates every two views.
+ * Returns whether this member is the leader and the other members can continue under the next leader. HotStuff has no
+ * handover, because a leader that stops costs only one short view timeout.
  */
 export function canHandOn(member: StatusPort): boolean {
   const { committee, self } = member;

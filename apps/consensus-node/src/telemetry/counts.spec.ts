@@ -20,6 +20,17 @@ describe('the count of failed HotStuff views', () => {
     expect(views).toMatchObject({ total: 2, sinceDecision: 0 });
   });
 
+  it('includes neither the skipped views nor the planned end of a long term', () => {
+    const views = new FailedViews(sequence(0), true);
+    views.onFailed();
+    views.onLeftUnplanned();
+    views.onFailed();
+    expect(views).toMatchObject({ total: 1, sinceDecision: 1 });
+    views.onFailed();
+    views.onDecided(sequence(9), view(12_288));
+    expect(views).toMatchObject({ total: 1, sinceDecision: 0 });
+  });
+
   it('ignores decisions from an earlier epoch, and does not decrease when a decision arrives out of order', () => {
     const views = new FailedViews(sequence(32));
     views.onDecided(sequence(32), view(40));

@@ -45,13 +45,20 @@ export class TrafficCounts {
  *
  * Each block uses exactly one view, so the number of failures up to a decision is the decision's view minus the number
  * of blocks. All members compute the same number. Failures after the last decision are counted locally.
+ *
+ * Long terms skip views and end with a planned timeout certificate (Spec §4.6). There, a member counts only the views
+ * that it has itself abandoned for another reason.
  */
 export class FailedViews {
   private before = 0;
   private since = 0;
+  private hasLeftUnplanned = false;
 
   /** `base` is the last sequence of the previous epoch. */
-  constructor(private readonly base: Sequence) {}
+  constructor(
+    private readonly base: Sequence,
+    private readonly hasLongTerms = false,
+  ) {}
 
   /** The number of views that have failed since this member's latest decision. */
   get sinceDecision(): number {
@@ -66,13 +73,19 @@ export class FailedViews {
   /** Records that a sequence was decided in a view. Sequences of earlier epochs are ignored. */
   onDecided(sequence: Sequence, view: View): void {
     if (sequence <= this.base) return;
-    this.before = Math.max(this.before, view - (sequence - this.base));
+    this.before = this.hasLongTerms ? this.total : Math.max(this.before, view - (sequence - this.base));
     this.since = 0;
+  }
+
+  /** Records that this member abandoned a view, other than at the end of a term. */
+  onLeftUnplanned(): void {
+    this.hasLeftUnplanned = true;
   }
 
   /** Records that a quorum abandoned a view. */
   onFailed(): void {
-    this.since += 1;
+    if (this.hasLeftUnplanned || !this.hasLongTerms) this.since += 1;
+    this.hasLeftUnplanned = false;
   }
 }
 

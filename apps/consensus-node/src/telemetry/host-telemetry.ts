@@ -64,7 +64,7 @@ export class HostTelemetry {
     const { engine, baseSequence } = options.first.table;
     const intervalMs = FAILED_VIEW_LINES_MS[engine];
     this.phases = new PhaseClock(metrics, monotonicMs);
-    this.failedViews = new FailedViews(baseSequence);
+    this.failedViews = new FailedViews(baseSequence, options.first.hasLongTerms);
     this.epochStopwatch = new EpochStopwatch(metrics.epochChangeSeconds, monotonicMs);
     this.enteredLog = new SparseLog((fields) => logger.info(fields, 'entered view'), intervalMs, monotonicMs);
     this.termLog = new SparseLog((fields) => logger.info(fields, 'left view'), intervalMs, monotonicMs);
@@ -76,12 +76,13 @@ export class HostTelemetry {
     const { metrics, logger, committee } = this.options;
     const { traffic, phases, leftLog, termLog } = this;
     return {
-      viewLeft(view, reason) {
+      viewLeft: (view, reason) => {
         const fields = { view, leader: committee().member(committee().leaderOf(view))?.nodeId, reason };
         metrics.viewsLeft.inc(reason);
         // The end of a term is planned, so it must not look like a failure to an alert (Spec §3.8).
         if (reason === 'term') return termLog.line(fields);
         metrics.viewChanges.inc();
+        this.failedViews.onLeftUnplanned();
         leftLog.line(fields);
       },
       overflowed(lane) {
@@ -149,7 +150,7 @@ export class HostTelemetry {
   onEpochBegan(): void {
     const { committee, logger } = this.options;
     const { epoch, baseSequence, members, f } = committee().table;
-    this.failedViews = new FailedViews(baseSequence);
+    this.failedViews = new FailedViews(baseSequence, committee().hasLongTerms);
     const fields = { epoch, from: baseSequence + 1, members: members.map(({ nodeId }) => nodeId), f };
     logger.info({ ...fields, took_ms: this.epochStopwatch.stop() }, 'a new epoch began');
   }

@@ -5,110 +5,94 @@ import { contextOfEndingEpoch } from '../testing/ending-epoch';
 import { testCommittee } from '../testing/fixtures';
 import { TermLimit } from './term-limit';
 
-const WHOLE = 128;
+const OWN_TERM = 4_096;
 
-interface Term {
-  /** The duration of each view. */
-  readonly ms: number;
-  /** The part of that duration in which the member works. */
-  readonly workMs?: number;
-  readonly lastViewMs?: number;
-  readonly isWaiting?: boolean;
-  readonly censors?: boolean;
+/** Member 1, which leads the second term. The progress timeout is 500 ms, and the view timeout 125 ms. */
+function memberIn(firstView: number, isBusy = false) {
+  const timeouts = new Timeouts(DEFAULT_REPLICA_CONFIG, undefined, () => isBusy);
+  const context = contextOfEndingEpoch(timeouts, testCommittee(4, { engine: 'hotstuff', protocol: 6 }));
+  context.certifiedBoundary = sequence(0);
+  const limit = new TermLimit(context);
+  const enter = (next: number): void => {
+    context.view = view(next);
+    limit.onViewEntered();
+  };
+  /** Lets time pass in which the envelope `oldest` waits, if there is one. Then advances the view. */
+  const pass = (ms: number, oldest?: string, views = 0): void => {
+    context.pool.oldest = () => oldest as Digest | undefined;
+    limit.update(oldest !== undefined);
+    context.at = millis(context.at + ms);
+    enter(context.view + views);
+  };
+  enter(firstView);
+  return { context, limit, enter, pass };
 }
 
-/** Member 1, which leads the second of every four terms. The view timeout is 125 ms. */
-class Member {
-  private idleMs = 0;
-  readonly context = contextOfEndingEpoch(
-    new Timeouts(DEFAULT_REPLICA_CONFIG, undefined, undefined, undefined, undefined, () => this.idleMs),
-    testCommittee(4, { engine: 'hotstuff', protocol: 6 }),
-  );
-  private readonly limit = new TermLimit(this.context);
+describe('a HotStuff term', () => {
+  it.each([
+    ['its leader', OWN_TERM, 4_000],
+    ['a backup', 0, 4_125],
+  ])('ends at %s after a fixed time', (_, firstView, leftMs) => {
+    const { limit, pass } = memberIn(firstView);
+    pass(1_000, 'A', 4);
+    expect(limit.leftMs).toBe(leftMs);
+  });
 
-  constructor(earlierTermsMs: readonly number[] = [10, 10, 10, 10]) {
-    this.context.certifiedBoundary = sequence(0);
-    for (const ms of earlierTermsMs) this.run({ ms });
-  }
+  it('does not end before its leader has had the views for a decision', () => {
+    const { limit, pass } = memberIn(OWN_TERM);
+    pass(60_000, 'A', 3);
+    expect(limit.leftMs).toBe(Infinity);
+    pass(0, 'A', 1);
+    expect(limit.leftMs).toBeLessThan(0);
+  });
 
-  /** Runs one term, and returns the number of views that the member lets its leader complete. */
-  run({ ms, workMs = 0, lastViewMs = ms, isWaiting = true, censors = false }: Term): number {
-    const { context, limit } = this;
-    const next = context.committee.nextTermAfter(context.view);
-    context.pool.oldest = () => String(censors ? 0 : context.view) as Digest;
-    let views = 0;
-    for (; context.view < next && !limit.isOver; views++) {
-      limit.update(isWaiting);
-      const viewMs = views === WHOLE - 1 ? lastViewMs : ms;
-      context.at = millis(context.at + viewMs);
-      this.idleMs += viewMs - workMs;
-      this.enter(context.view + 1);
+  it('includes the pauses between requests, each for at most a progress timeout', () => {
+    const { limit, pass } = memberIn(OWN_TERM);
+    pass(60_000);
+    for (const pauseMs of [200, 60_000]) {
+      pass(10, 'A', 4);
+      pass(pauseMs);
     }
-    if (context.view < next) this.enter(next);
-    return views;
-  }
-
-  private enter(next: number): void {
-    this.limit.onViewEnded(view(next));
-    this.context.view = view(next);
-  }
-}
-
-describe('after terms of 10 ms per view, a HotStuff member', () => {
-  it.each<[string, Term, number]>([
-    ['leaves the whole term to a leader that is almost as fast', { ms: 10.9 }, WHOLE],
-    ['ends a term once its views have lost one view timeout', { ms: 30 }, 7],
-    ['ends a term that takes longer than a usual one because of work', { ms: 40, workMs: 35 }, 36],
-    ['leaves 16 views to a leader under overload', { ms: 400, workMs: 395 }, 16],
-    ['ends a term in which one envelope stays the oldest for a progress timeout', { ms: 10, censors: true }, 51],
-    ['counts no time in which no request waits', { ms: 5_000, isWaiting: false }, WHOLE],
-  ])('%s', (_, term, views) => {
-    expect(new Member().run(term)).toBe(views);
+    expect(limit.leftMs).toBe(5_000 - 720);
   });
 
-  it('never ends its own term', () => {
-    expect(new Member([10, 10, 10, 10, 10]).run({ ms: 100 })).toBe(WHOLE);
-  });
-
-  it('lets envelopes wait while the epoch ends', () => {
-    const member = new Member();
-    member.context.certifiedBoundary = sequence(48);
-    expect(member.run({ ms: 10, censors: true })).toBe(WHOLE);
-  });
-
-  it('does not grant more time to a leader that is slow in every term', () => {
-    const member = new Member();
-    const rotate = (): number[] => [30, 10, 10, 10].map((ms) => member.run({ ms }));
-    for (let count = 0; count < 10; count++) expect(rotate()).toEqual([7, WHOLE, WHOLE, WHOLE]);
-  });
-
-  it('does not shorten the other terms after a leader that is very fast', () => {
-    const member = new Member([10, 10, 10, 10, 0]);
-    expect([10, 10, 10].map((ms) => member.run({ ms }))).toEqual([WHOLE, WHOLE, WHOLE]);
-  });
-
-  it('does not grant more time to a leader that is late as the collector of the previous term', () => {
-    const member = new Member([10, 10, 10, 10, 30, 10, 10]);
-    expect(member.run({ ms: 10, lastViewMs: 1_000 })).toBe(WHOLE);
-    expect(member.run({ ms: 30 })).toBe(7);
-  });
-
-  it('grants only a little more time after one pause of an honest leader', () => {
-    const member = new Member([10, 10, 10, 10, 30, 10, 10, 200]);
-    expect(member.run({ ms: 60 })).toBe(3);
-  });
-
-  it('grants whole terms again soon after all leaders have become slower', () => {
-    const member = new Member([10, 10, 10, 10, ...Array<number>(12).fill(60)]);
-    expect(member.run({ ms: 60 })).toBe(WHOLE);
+  it('does not include the time of the previous term', () => {
+    const { limit, enter, pass } = memberIn(0);
+    pass(300, 'A');
+    pass(300);
+    pass(4_000, 'B');
+    expect(limit.isEndPlanned).toBe(true);
+    enter(OWN_TERM + 4);
+    expect([limit.leftMs, limit.isEndPlanned]).toEqual([5_000, false]);
   });
 });
 
-it('a HotStuff member allows half a view timeout per view until it has measured 2f + 1 leaders', () => {
-  expect(new Member([1, 1]).run({ ms: 62 })).toBe(WHOLE);
-  expect(new Member([]).run({ ms: 100 })).toBe(4);
-});
+describe('a HotStuff leader passes over the oldest envelope', () => {
+  it.each([
+    [501, 16, false, true],
+    [500, 16, false, false],
+    [4_000, 15, false, false],
+    [1_500, 16, true, false],
+    [1_501, 16, true, true],
+  ])('after %d ms and %d views (busy: %s): %s', (ms, views, isBusy, expected) => {
+    const { limit, pass } = memberIn(0, isBusy);
+    pass(ms, 'A', views);
+    expect(limit.passesOverOldest).toBe(expected);
+  });
 
-it('a HotStuff member lets a distant leader pass over an envelope for 16 views', () => {
-  expect(new Member([]).run({ ms: 60, censors: true })).toBe(16);
+  it('only if the same envelope stays the oldest in one term', () => {
+    const { limit, pass } = memberIn(OWN_TERM);
+    pass(600, 'A', OWN_TERM);
+    pass(400, 'A', 20);
+    expect(limit.passesOverOldest).toBe(false);
+    pass(400, 'B', 20);
+    expect(limit.passesOverOldest).toBe(false);
+  });
+
+  it('never while the epoch ends', () => {
+    const { context, limit, pass } = memberIn(0);
+    context.certifiedBoundary = sequence(48);
+    pass(600, 'A', 20);
+    expect(limit.passesOverOldest).toBe(false);
+  });
 });

@@ -1,103 +1,80 @@
-import type { Digest, MemberIndex, View } from '@concordat/protocol';
+import type { Digest, View } from '@concordat/protocol';
 import type { Context } from '../member/context';
 
-/** Fewer views say little about a leader. Under overload, ending terms sooner would also waste too many blocks. */
-const VIEWS_MIN = 16;
-/** The usual time per view, as a fraction of the view timeout, until 2f + 1 leaders have been measured. */
-const UNMEASURED_SHARE = 1 / 2;
-
-/** A position in the current term. */
-interface Mark {
-  readonly view: View;
-  readonly waitedMs: number;
-}
+/** Every leader gets enough views for a decision, so the limit never prevents progress on a slow network. */
+const VIEWS_MIN = 4;
+/** An envelope that an honest leader must first fetch is executed within this many views, however long they take. */
+const PASSED_OVER_VIEWS_MAX = 16;
 
 /**
- * Limits a leader's long term in time (Spec §4.6, ADR 62). Only the time in which this member waits for progress
- * counts. Ending an honest leader's term costs only one view, so the limits allow for neither distance nor pauses.
+ * Gives each leader a term of equal length in time (Spec §4.6, ADR 62). The length does not depend on how fast any
+ * leader is, so a faulty member can neither prolong its own term nor shorten another one.
  */
 export class TermLimit {
-  /** The time per view in the last term of each leader. */
-  private readonly msPerView = new Map<MemberIndex, number>();
-  /** The (f + 1)-th longest of those times, which faulty leaders cannot raise above that of an honest one. */
-  private measuredMs: number | undefined;
-  /** The view in which this member entered the current term. */
-  private firstView: View | undefined;
-  private waitedMs = 0;
-  /** The part of `waitedMs` in which this member did not work itself. */
-  private idleMs = 0;
-  /** The readings of both clocks after the last event, if this member has been waiting since then. */
-  private waitingSince: Pick<Context, 'at' | 'idleMs'> | undefined;
+  private term = 0;
+  /** The time that the term had used at `changedAt`. */
+  private usedMs = 0;
+  /** When the term began, or this member last started or stopped waiting. Undefined until it first waits. */
+  private changedAt: number | undefined;
+  private isWaiting = false;
   /** The oldest waiting envelope, and since when it has been the oldest in this term. */
-  private oldest: (Mark & { readonly id: Digest }) | undefined;
+  private oldest: { readonly id: Digest; readonly view: View; readonly at: number } | undefined;
 
   constructor(private readonly context: Context) {}
 
-  /** True if this member should end the term by abandoning the view that it has just entered. */
-  get isOver(): boolean {
+  /**
+   * The time until this member ends the term. The backups allow one more view timeout, so that an honest leader ends its
+   * own term first, and no block is wasted.
+   */
+  get leftMs(): number {
     const { committee, leader, self, timeouts, view } = this.context;
-    // All members follow a leader that abandons its own view, so a leader leaves this decision to the others.
-    if (leader === self) return false;
-    const views = view - (this.firstView ?? view);
-    const isSlow = this.idleMs > views * this.usualMs + timeouts.viewMs;
-    const isLong = views >= VIEWS_MIN && this.waitedMs > committee.viewsPerTerm * this.usualMs + timeouts.viewMs;
-    return isSlow || isLong || this.passesOverOldest;
+    if (view % committee.viewsPerTerm < VIEWS_MIN) return Infinity;
+    return timeouts.termMs + (leader === self ? 0 : timeouts.viewMs) - this.elapsedMs;
+  }
+
+  /** Members begin a term at slightly different times, so its end is planned from the middle of the term. */
+  get isEndPlanned(): boolean {
+    return this.elapsedMs >= this.context.timeouts.termMs / 2;
+  }
+
+  /** True if the leader keeps proposing blocks without the oldest envelope, which the view timeout does not detect. */
+  get passesOverOldest(): boolean {
+    const { at, boundary, leader, pool, self, timeouts, view } = this.context;
+    const { oldest } = this;
+    // While the epoch ends, envelopes wait for the next one.
+    if (oldest === undefined || oldest.id !== pool.oldest() || boundary > 0 || leader === self) return false;
+    const allowedMs = Math.max(timeouts.progressMs, timeouts.leastProgressMs);
+    return view - oldest.view >= PASSED_OVER_VIEWS_MAX && at - oldest.at > allowedMs;
   }
 
   /** Runs after every event. */
   update(isWaiting: boolean): void {
-    const { at, idleMs, pool, view } = this.context;
-    this.addWait();
-    this.firstView ??= view;
-    this.waitingSince = isWaiting ? { at, idleMs } : undefined;
-    const id = isWaiting ? pool.oldest() : undefined;
-    if (id !== this.oldest?.id) this.oldest = id === undefined ? undefined : { id, view, waitedMs: this.waitedMs };
+    const { at, pool, view } = this.context;
+    if (isWaiting !== this.isWaiting) {
+      this.usedMs = this.elapsedMs;
+      this.changedAt = at;
+      this.isWaiting = isWaiting;
+    }
+    const id = pool.oldest();
+    if (id !== this.oldest?.id) this.oldest = id === undefined ? undefined : { id, view, at };
   }
 
-  /** Records that this member is about to leave its current view for `next`. */
-  onViewEnded(next: View): void {
-    const { committee, view } = this.context;
-    this.addWait();
-    if (this.firstView === undefined) return;
-    // The next leader collects the votes of a term's last view, so that view says nothing about this term's leader.
-    const isSameTerm = committee.termOf(next) === committee.termOf(view);
-    const isLastView = committee.nextTermAfter(view) === view + 1;
-    if (!isLastView) this.measure((isSameTerm ? next : view + 1) - this.firstView);
-    if (!isSameTerm) this.beginTerm(next);
-  }
-
-  private get usualMs(): number {
-    return this.measuredMs ?? UNMEASURED_SHARE * this.context.timeouts.viewMs;
-  }
-
-  /** The time lets an honest leader fetch an envelope that a faulty member has relayed only to the others. */
-  private get passesOverOldest(): boolean {
-    const { boundary, view, timeouts } = this.context;
-    // While the epoch ends, envelopes wait for the next one.
-    if (this.oldest === undefined || boundary > 0) return false;
-    return view - this.oldest.view >= VIEWS_MIN && this.waitedMs - this.oldest.waitedMs > timeouts.progressMs;
-  }
-
-  /** A short term is filled up with usual views. Otherwise one pause would give the next leader a very long term. */
-  private measure(views: number): void {
-    const missing = Math.max(0, VIEWS_MIN - views);
-    this.msPerView.set(this.context.leader, (this.waitedMs + missing * this.usualMs) / (views + missing));
-  }
-
-  private beginTerm(firstView: View): void {
-    const { f } = this.context.committee;
-    if (this.msPerView.size > 2 * f) this.measuredMs = [...this.msPerView.values()].sort((a, b) => b - a)[f];
-    this.firstView = firstView;
-    this.waitedMs = 0;
-    this.idleMs = 0;
+  onViewEntered(): void {
+    const { at, committee, view } = this.context;
+    if (committee.termOf(view) === this.term) return;
+    this.term = committee.termOf(view);
+    this.usedMs = 0;
+    if (this.changedAt !== undefined) this.changedAt = at;
     this.oldest = undefined;
   }
 
-  private addWait(): void {
-    if (this.waitingSince === undefined) return;
-    const { at, idleMs } = this.context;
-    this.waitedMs += at - this.waitingSince.at;
-    this.idleMs += idleMs - this.waitingSince.idleMs;
-    this.waitingSince = { at, idleMs };
+  /**
+   * A pause without requests counts for at most one progress timeout, so that rare requests do not each change the
+   * leader. Short pauses must count: a leader can cause them by withholding its decisions from the clients' member.
+   */
+  private get elapsedMs(): number {
+    const { at, timeouts } = this.context;
+    const sinceMs = at - (this.changedAt ?? at);
+    return this.usedMs + (this.isWaiting ? sinceMs : Math.min(sinceMs, timeouts.progressMs));
   }
 }

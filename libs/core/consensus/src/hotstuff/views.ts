@@ -34,8 +34,6 @@ const VIEWS_PER_MEMBER = 3;
  * a timeout certificate can skip do not count.
  */
 const TORN_VIEWS = 4;
-/** Members end a term as soon as they enter a view, so their TIMEOUTs arrive within this fraction of its timeout. */
-const PLANNED_SHARE = 1 / 2;
 
 /** Manages views (Spec §4.6): the current view, the certificates that justify it, and its timeout. */
 export class Views {
@@ -57,10 +55,8 @@ export class Views {
   private readonly timeouts = new Map<MemberIndex, Verified<Timeout>>();
   private timed: RunningTimer | undefined;
   private timedView: View | undefined;
-  /** The view's whole timeout, if the timer was set to a shorter time because its leaders are slow. Otherwise 0. */
+  /** The view's whole timeout, if the timer was set to a shorter time by a rule against slow leaders. Otherwise 0. */
   private shortenedFromMs = 0;
-  /** True if this member was disconnected or far behind when the view timer last started or expired. */
-  private isOutOfTouch = false;
 
   constructor(
     private readonly context: Context,
@@ -123,7 +119,15 @@ export class Views {
     const before = context.view;
     if (justify !== undefined) this.onCertificate(justify);
     if (timeouts !== undefined) this.onTimeoutCertificate(timeouts);
-    if (context.view > before && this.limitsLeaders && this.term?.isOver === true) this.giveUp(context.view, 'term');
+    if (context.view > before) this.enforceTerm();
+  }
+
+  /** Runs when a view begins, before its block is proposed or gets a vote. Later, the view timer ends the term. */
+  private enforceTerm(): void {
+    const { context, term } = this;
+    if (term === undefined) return;
+    if (term.leftMs <= 0) this.giveUp(context.view, 'term');
+    else if (term.passesOverOldest) this.giveUp(context.view, 'slow-leader');
   }
 
   private onCertificate(certificate: QuorumCertificate): void {
@@ -134,7 +138,6 @@ export class Views {
     this.apply(certificate);
     if (!this.pacemaker.onCertified(view)) return;
     this.pace?.end(true);
-    this.term?.onViewEnded(this.pacemaker.view);
     this.timeoutCertificate = undefined;
     this.mustPropose = mustPropose;
     this.syncContext();
@@ -143,7 +146,6 @@ export class Views {
   private onTimeoutCertificate(timeouts: TimeoutCertificate): void {
     if (!this.pacemaker.onTimeoutCertificate(timeouts.view)) return;
     this.pace?.end(false);
-    this.term?.onViewEnded(this.pacemaker.view);
     this.timeoutCertificate = timeouts;
     // The new leader must propose even if its pool is empty. A quorum timed out, which shows that those members were
     // waiting for a proposal.
@@ -184,13 +186,8 @@ export class Views {
     if (complete !== undefined) this.onTimeoutCertificate(this.certificateOf(complete));
   }
 
-  /** A TIMEOUT states no reason. If it comes long before the view's timer expires, the change is taken as planned. */
   private get reasonToJoin(): LeavingReason {
-    if (this.term === undefined) return 'joined';
-    const { at, view, timeouts } = this.context;
-    const timed = this.timedView === view ? this.timed : undefined;
-    const lengthMs = Math.min(timed?.lengthMs ?? Infinity, timeouts.viewMs);
-    return timed === undefined || at - timed.startedAt < PLANNED_SHARE * lengthMs ? 'term' : 'joined';
+    return this.term?.isEndPlanned === true ? 'term' : 'joined';
   }
 
   private certificateOf(view: View): TimeoutCertificate {
@@ -266,6 +263,7 @@ export class Views {
   private syncContext(): void {
     const { context, pacemaker } = this;
     context.view = pacemaker.view;
+    this.term?.onViewEntered();
     context.promisedView = Math.max(pacemaker.view, this.timedOutThrough + 1) as View;
     for (const [member, { view }] of this.timeouts) if (view < context.view) this.timeouts.delete(member);
   }
@@ -289,6 +287,7 @@ export class Views {
   updateTimer(touch: Connectivity): void {
     const { view } = this.context;
     const { expectsProgress } = this;
+    this.term?.update(expectsProgress);
     if (!expectsProgress) {
       if (this.timedView !== undefined) this.context.emit({ kind: 'cancelTimer', timer: 'progress' });
       this.timed = undefined;
@@ -298,19 +297,18 @@ export class Views {
       const absentMs = this.pacemaker.lengthMs * ABSENT_SHARE;
       const lengthMs = this.areLeadersReachable(touch) ? this.pacemaker.lengthMs : absentMs;
       this.pace?.start();
-      this.isOutOfTouch = touch.isOutOfTouch;
-      this.startTimer(lengthMs, Math.min(lengthMs, Math.max(absentMs, this.paceLeftMs)));
+      this.startTimer(lengthMs, Math.min(lengthMs, Math.max(absentMs, this.allowedMs)));
     }
-    this.term?.update(expectsProgress && !this.isOutOfTouch);
   }
 
-  /** If more views have failed than faulty members can explain, the network is slow, and only the timeout applies. */
-  private get limitsLeaders(): boolean {
-    return this.pacemaker.failedViews < VIEWS_PER_MEMBER * this.context.committee.f;
-  }
-
-  private get paceLeftMs(): number {
-    return this.limitsLeaders ? (this.pace?.leftMs ?? Infinity) : Infinity;
+  /** The time that the rule against slow leaders leaves for the current view. */
+  private get allowedMs(): number {
+    const { context, pace, pacemaker, term } = this;
+    // A leader ends its term only between two blocks.
+    if (term !== undefined) return context.leader === context.self ? Infinity : term.leftMs;
+    // If more views have failed than faulty members can explain, the network is slow, and only the timeout applies.
+    const isNetworkSlow = pacemaker.failedViews >= VIEWS_PER_MEMBER * context.committee.f;
+    return pace === undefined || isNetworkSlow ? Infinity : pace.leftMs;
   }
 
   /**
@@ -318,9 +316,8 @@ export class Views {
    * again after each STATUS interval.
    */
   onTimer(touch: Connectivity): void {
-    this.isOutOfTouch = touch.isOutOfTouch;
     if (!this.expectsProgress) this.timedView = undefined;
-    else if (this.isOutOfTouch) {
+    else if (touch.isOutOfTouch) {
       this.pace?.cancel();
       this.startTimer(this.context.config.statusIntervalMs);
     } else this.extendOrGiveUp(touch);
@@ -329,12 +326,13 @@ export class Views {
   /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
   private extendOrGiveUp(touch: Connectivity): void {
     const { at, timeouts, view } = this.context;
-    const { paceLeftMs } = this;
+    const { allowedMs } = this;
     const lengthMs = Math.max(this.shortenedFromMs, timeouts.leastViewMs(this.areLeadersReachable(touch)));
     const leftMs = (this.timed?.startedAt ?? -Infinity) + lengthMs - at;
-    const delayMs = Math.ceil(Math.min(leftMs, paceLeftMs, timeouts.viewMs * ABSENT_SHARE));
+    const delayMs = Math.ceil(Math.min(leftMs, allowedMs, timeouts.viewMs * ABSENT_SHARE));
     if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
-    else this.giveUp(view, leftMs > 0 ? 'slow-leader' : 'timeout');
+    else if (leftMs <= 0) this.giveUp(view, 'timeout');
+    else this.giveUp(view, this.term === undefined ? 'slow-leader' : 'term');
   }
 
   /**

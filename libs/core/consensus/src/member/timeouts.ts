@@ -14,6 +14,8 @@ const VIEWS_PER_PHASE_TIMEOUT = 4;
 const TIMEOUTS_WHILE_BUSY = 3;
 /** Under load, a heartbeat can wait for the verification of a block both at its sender and at its receiver. */
 const GRACE_INTERVALS_WHILE_BUSY = 2;
+/** The length of a term in progress timeouts. A view change must cost only a small fraction of it. */
+const TIMEOUTS_PER_TERM = 10;
 /** A faulty member can imitate distance, so at most this fraction of the progress timeout counts as its round trip. */
 const DISTANCE_SHARE_MAX = 2 / 5;
 
@@ -33,13 +35,18 @@ export class Timeouts {
     return Math.min(this.shortestRoundTripMs(leader), DISTANCE_SHARE_MAX * this.progressMs);
   }
 
-  /** PBFT: the time that a request may wait for execution. */
+  /** The time that a request may wait for execution. */
   get progressMs(): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed } = this.config;
     return this.adapted(phaseTimeoutMs, ROUND_TRIPS_PER_REQUEST, isPhaseTimeoutFixed);
   }
 
-  /** PBFT: the least time that a reachable leader gets for a request. It does not double. */
+  /** The time for which no member can replace a leader that makes progress. */
+  get termMs(): number {
+    return TIMEOUTS_PER_TERM * this.progressMs;
+  }
+
+  /** The least time that a reachable leader gets for a request. It does not double. */
   get leastProgressMs(): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
     if (isPhaseTimeoutFixed === true || !this.isBusy()) return 0;

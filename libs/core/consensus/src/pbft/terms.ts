@@ -4,9 +4,6 @@ import type { Connectivity } from '../member/engine';
 import type { LeavingReason } from '../replica';
 import type { LeaderPace } from './leader-pace';
 
-/** The length of a term in progress timeouts. A view change must cost only a small fraction of it. */
-const TIMEOUTS_PER_TERM = 10;
-
 /**
  * Gives each leader a term of equal length, and after that keeps the leader only while no member requests another one
  * (Spec §3.8, ADR 55). Members therefore need not agree that a leader is slow, nor verify each other's claims: a wrong
@@ -80,7 +77,7 @@ export class Terms {
 
   private get elapsedShare(): number {
     const { at, timeouts } = this.context;
-    return (at - (this.term?.startedAt ?? at)) / (TIMEOUTS_PER_TERM * timeouts.progressMs);
+    return (at - (this.term?.startedAt ?? at)) / timeouts.termMs;
   }
 
   /** One request for a distant view would otherwise end every later term, even after its sender is repaired. */

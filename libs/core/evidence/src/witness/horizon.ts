@@ -9,7 +9,7 @@ export class Horizon {
   private readonly highestByMember = new Map<MemberIndex, number>();
 
   constructor(
-    private readonly committee: Committee,
+    protected readonly committee: Committee,
     private position: number,
     /** The distance before and after the position within which statements are tracked. */
     readonly reach: number,
@@ -20,10 +20,17 @@ export class Horizon {
     return this.position;
   }
 
-  /**
-   * Returns true if a view or sequence (`value`) is within `reach` of the position that f + 1 members have reached. No
-   * two values in that range are equal modulo twice the reach.
-   */
+  /** An upper bound on the results of `placeOf`. */
+  get places(): number {
+    return 2 * this.reach;
+  }
+
+  /** Returns a number that differs for all values that are near at the same time. */
+  placeOf(value: number): number {
+    return value % (2 * this.reach);
+  }
+
+  /** Returns true if a view or sequence (`value`) is within `reach` of the position that f + 1 members have reached. */
   isNear(value: number): boolean {
     return value > this.position - this.reach && value <= this.position + this.reach;
   }

@@ -1,5 +1,6 @@
 import { MESSAGE_KINDS, type Committee, type EngineName, type MessageKind, type Statement } from '@concordat/protocol';
 import { Horizon } from './horizon';
+import { TermHorizon } from './term-horizon';
 
 /**
  * The number of views tracked before and after the current one. A HotStuff view lasts milliseconds, while a PBFT view
@@ -31,7 +32,8 @@ export class SlotWindow {
 
   constructor(committee: Committee) {
     const { engine, windowSize, baseSequence } = committee.table;
-    this.views = new Horizon(committee, 0, VIEWS_REACH[engine]);
+    const reach = VIEWS_REACH[engine];
+    this.views = committee.hasLongTerms ? new TermHorizon(committee, reach) : new Horizon(committee, 0, reach);
     // Track twice the member table's window size in each direction. Members vote up to one window size after their last
     // stable checkpoint, and that checkpoint may itself be up to one window size behind.
     this.sequences = new Horizon(committee, baseSequence, Math.min(2 * windowSize, SEQUENCES_REACH_MAX));
@@ -42,11 +44,11 @@ export class SlotWindow {
    */
   numberOf(statement: Statement): number {
     const { kind, sender, view, sequence } = statement;
-    const [views, sequences] = [2 * this.views.reach, 2 * this.sequences.reach];
+    const { views, sequences } = this;
     const owner = sender * KIND_CODES + MESSAGE_KINDS[kind];
-    const inView = hasView(statement) ? view % views : 0;
-    const atSequence = hasSequence(statement) ? sequence % sequences : 0;
-    return (owner * views + inView) * sequences + atSequence;
+    const inView = hasView(statement) ? views.placeOf(view) : 0;
+    const atSequence = hasSequence(statement) ? sequences.placeOf(sequence) : 0;
+    return (owner * views.places + inView) * sequences.places + atSequence;
   }
 
   /** Returns true if two statements of the same kind and sender are for the same slot. */

@@ -336,13 +336,13 @@ describe('with long terms, a timeout certificate', () => {
   const long = createSwarm({ engine: 'hotstuff', table: { protocol: 6 } });
 
   it.each([
-    [7, 128, true],
-    [127, 128, true],
-    [128, 256, true],
+    [7, 4_096, true],
+    [4_095, 4_096, true],
+    [4_096, 8_192, true],
     [7, 8, false],
-    [7, 129, false],
-    [7, 256, false],
-    [128, 128, false],
+    [7, 4_097, false],
+    [7, 8_192, false],
+    [4_096, 4_096, false],
   ])('for view %d starts view %d: %s', (ended, started, isValid) => {
     const timeouts = [0, 1, 2].map((sender) => new Forger(long).timeout(sender, long.root, { view: ended }));
     const proof = { justify: undefined, timeouts: { view: view(ended), timeouts } };

@@ -51,9 +51,9 @@ describe('leader rotation', () => {
     expect(leadersOf({ isolated: [1] }, 8)).toEqual([0, 0, 2, 2, 3, 3, 0, 0]);
   });
 
-  it('gives each HotStuff leader 128 consecutive views from protocol 6 on', () => {
-    const leaders = leadersOf({ table: { protocol: 6 } }, 513);
-    expect([1, 127, 128, 255, 256, 511, 512].map((at) => leaders[at])).toEqual([0, 0, 1, 1, 2, 3, 0]);
+  it('gives each HotStuff leader 4,096 consecutive views from protocol 6 on', () => {
+    const leaders = leadersOf({ table: { protocol: 6 } }, 16_385);
+    expect([1, 4_095, 4_096, 8_191, 8_192, 16_383, 16_384].map((at) => leaders[at])).toEqual([0, 0, 1, 1, 2, 3, 0]);
     expect(leadersOf({ table: { protocol: 5 } }, 4)).toEqual([0, 0, 1, 1]);
   });
 

@@ -13,8 +13,8 @@ import { faultyWeightMax, quorumByCount, quorumByWeight } from './quorum';
  * collector of the third certificate, so nothing would be decided.
  */
 const VIEWS_PER_LEADER: Readonly<Record<EngineName, number>> = { pbft: 1, hotstuff: 2 };
-/** With long terms, the few views that a faulty member can spoil are a small part of each rotation (ADR 62). */
-const VIEWS_PER_LONG_TERM = 128;
+/** A long term normally ends after a fixed time (ADR 62). It has enough views for that if each takes just over 1 ms. */
+const VIEWS_PER_LONG_TERM = 4_096;
 
 /** A validated member table with its quorum arithmetic and leader schedule. Immutable. */
 export class Committee {

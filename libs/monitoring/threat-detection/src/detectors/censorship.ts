@@ -52,7 +52,7 @@ export class Censorship implements Detector {
 
   /** Raises a suspicion for the request that the leader has skipped for the longest time. */
   private evaluate(name: string, atMs: number): void {
-    // A HotStuff leader has only two views, so a long wait is mostly the time of other leaders.
+    // HotStuff leaders rotate, so a long wait can be the time of other leaders.
     if (this.swarmModel.committee.table.engine === 'hotstuff') return;
     const limitMs = this.settings.passedOverShare * this.swarmModel.leaderTimeoutMs;
     for (const [id, { sinceMs, reportedMs, passedOver }] of this.requests.all) {

@@ -171,7 +171,7 @@ const clusterStatus = z.object({
   ),
   current_leader: text,
   view_changes_count: whole.describe(
-    'The number of view changes in this epoch. With HotStuff, the number of views without a block.',
+    'The number of view changes in this epoch. With HotStuff, the number of failed views, without the planned ends of terms.',
   ),
   swarm: text,
   swarm_id: digest,

@@ -4,7 +4,7 @@ import { waitingEnvelope, whyOf, type Waiting } from '../testing/waiting';
 import type { Why } from './why';
 
 /** The current view. It is the last of the term of n3, and n0 leads the next one. */
-const VIEW = view(511);
+const VIEW = view(16_383);
 const table = { engine: 'hotstuff' } as const;
 const timer = { timer: 'progress', startedAt: millis(1_000), lengthMs: 125, envelope: waitingEnvelope } as const;
 const state = { view: VIEW, promisedView: VIEW, leader: memberIndex(3), timer };
@@ -31,8 +31,8 @@ describe('diagnosis of a pending proposal in HotStuff', () => {
       name: 'the leader of this view and the next is down',
       given: {
         heard: { 0: [3], 2: [3] },
-        progress: { view: view(510) },
-        state: { ...state, view: view(510), promisedView: view(510) },
+        progress: { view: view(16_382) },
+        state: { ...state, view: view(16_382), promisedView: view(16_382) },
       },
       expected: {
         leader: 'n3' as never,
@@ -53,7 +53,7 @@ describe('diagnosis of a pending proposal in HotStuff', () => {
           "The proposal's block at sequence 51 is in phase PREPARE and needs 3 more certificates from consecutive views to be decided.",
         ],
         whatWouldHelp: [
-          'Either n3 proposes in view 511 and n0 sends the certificate of the votes, or members abandon the view. This member abandons its view within 25 ms.',
+          'Either n3 proposes in view 16383 and n0 sends the certificate of the votes, or members abandon the view. This member abandons its view within 25 ms.',
         ],
       },
       missing: [
@@ -75,7 +75,7 @@ describe('diagnosis of a pending proposal in HotStuff', () => {
       given: { heard: { 2: [0], 3: [0] }, progress: { ...block, phase: 'prepare' } },
       expected: {
         reasons: [
-          'The votes of view 511 are sent to n0, which leads the next view and is unreachable from this member.',
+          'The votes of view 16383 are sent to n0, which leads the next view and is unreachable from this member.',
           "The proposal's block at sequence 51 is in phase PREPARE and needs 3 more certificates from consecutive views to be decided.",
         ],
       },
@@ -126,7 +126,7 @@ describe('diagnosis of a pending proposal in HotStuff', () => {
         leader: 'n0' as never,
         have: { members: ['n1'] as never, weight: 1 },
         reasons: [
-          'This member has abandoned view 511 and requests view 8. A view change needs a quorum, but so far it is requested only by n1.',
+          'This member has abandoned view 16383 and requests view 8. A view change needs a quorum, but so far it is requested only by n1.',
           '1 view has failed since the last decision: a quorum timed out waiting for a block or for its certificate.',
         ],
       },

@@ -4,7 +4,7 @@ const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, numbe
 
 /** The number of consecutive views that one leader gets. */
 const VIEWS_IN_A_ROW = { pbft: 1, hotstuff: 2 } as const;
-const LONG_TERM_VIEWS = 128;
+const LONG_TERM_VIEWS = 4_096;
 
 const hasLongTerms = ({ table }: Committee): boolean => table.engine === 'hotstuff' && supports(table, 'longTerms');
 

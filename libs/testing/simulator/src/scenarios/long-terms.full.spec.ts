@@ -14,30 +14,40 @@ interface Run {
   readonly isDown?: boolean;
 }
 
-/** Also counts the blocks that each honest member proposes. */
-class CountedLoad extends SteadyLoad {
-  blocks: MemberIndex[] = [];
+const MINUTE_MS = 60_000;
+/** A term with the default timeouts. */
+const TERM_MS = 5_000;
+/** One term of each member. A run of this length has the same share of faulty time as a longer one. */
+const ROTATION_MS = 4 * TERM_MS + 250;
+
+/** Also records when each honest member proposes the first and the last block of a term. */
+class TimedLoad extends SteadyLoad {
+  readonly terms = new Map<number, { readonly fromMs: number; readonly untilMs: number }>();
 
   override signed(member: MemberIndex, message: Signed): void {
     super.signed(member, message);
-    if (message.kind === 'proposal') this.blocks.push(member);
+    if (message.kind !== 'proposal') return;
+    const { committee, elapsedMs } = this.cluster;
+    const term = committee.termOf(message.view);
+    this.terms.set(term, { fromMs: this.terms.get(term)?.fromMs ?? elapsedMs, untilMs: elapsedMs });
   }
 }
 
-/** Measures from 5 s after the start. `terms` has the number of blocks in each complete term of an honest leader. */
-function measure({ options, liar, rules = [], clients = [1, 1, 2, 2, 3, 3], isDown = false }: Run, seconds = 20) {
+function start({ options, liar, rules = [], clients = [1, 1, 2, 2, 3, 3], isDown = false }: Run): TimedLoad {
   const liars = liar === undefined ? [] : [{ member: 0, ...liar }];
-  const load = new CountedLoad({ engine: 'hotstuff', waitMaxMs: Infinity, liars, ...options }, clients);
-  const { cluster } = load;
-  if (isDown) cluster.crash(0, 'for-good');
-  for (const rule of rules) cluster.network.impose(rule);
-  load.run(5_000);
-  cluster.waits.onStable();
-  load.blocks = [];
-  const perSecond = load.run(seconds * 1_000) / seconds;
-  const starts = load.blocks.flatMap((member, at) => (at > 0 && member !== load.blocks[at - 1] ? [at] : []));
-  const terms = starts.slice(1).map((start, at) => start - (starts[at] ?? 0));
-  return { perSecond, longestMs: cluster.waits.longestMs, viewsLeft: load.viewsLeft, terms };
+  const load = new TimedLoad({ engine: 'hotstuff', waitMaxMs: Infinity, liars, ...options }, clients);
+  if (isDown) load.cluster.crash(0, 'for-good');
+  for (const rule of rules) load.cluster.network.impose(rule);
+  load.cluster.waits.onStable();
+  return load;
+}
+
+/** Returns the requests per millisecond of the same clients in an honest swarm with the short terms of protocol 5. */
+function before({ options, clients }: Run, isDown: boolean, forMs = 3_000): number {
+  const honest = { ...options, protocol: 5, liars: [], extendsTimeouts: false };
+  const load = start({ options: honest, isDown, ...(clients && { clients }) });
+  load.run(2_000);
+  return load.run(forMs) / forMs;
 }
 
 const PATIENT = { phaseTimeoutMs: 3_600_000 };
@@ -45,6 +55,7 @@ const OBEYS = { strategy: (() => ({ config: PATIENT, divert: (message) => [messa
 const ONLY_HEARTBEATS = lost({ from: [0], kinds: ['proposal', 'vote', 'timeout'] });
 const NO_CATCH_UP = lost({ from: [0], kinds: ['decided', 'syncInfo', 'snapshot'] });
 const DISTANT = { network: { ...STEADY.network, latencyMinMs: 70, latencyMaxMs: 80 }, roundTripMs: 140 };
+const EQUAL_DELAYS = { network: { ...STEADY.network, latencyMinMs: 5, latencyMaxMs: 5 } };
 const proposesLate = (ms: number): NetworkRule => late(ms, { from: [0], kinds: ['proposal'] });
 
 /** Times out in every view of the others, and shows its requests only to member 3. One more TIMEOUT would end a term. */
@@ -64,85 +75,114 @@ const impatient: AdversaryMaker = (tools) => ({
   },
 });
 
-describe('with long terms', () => {
-  let healthy: ReturnType<typeof measure>;
-  beforeAll(() => {
-    healthy = measure({});
-  });
+const clientsAt = (count: number, ...members: number[]) => members.flatMap((at) => Array<number>(count).fill(at));
+const SLOW_DISK = { disks: [{ ...STEADY.disk, syncMinMs: 40, syncMaxMs: 40 }] };
+const BUSY = { extendsTimeouts: true };
+const NO_VOTES = lost({ from: [0], kinds: ['vote'] });
 
-  it('an honest swarm abandons no view, and keeps 0.95 of the throughput of short terms', () => {
-    expect(healthy.viewsLeft).toBe(0);
-    expect(healthy.perSecond / measure({ options: { protocol: 5 } }).perSecond).toBeGreaterThan(0.95);
-  });
+type Row = [name: string, waitMaxMs: number, run: Run];
 
-  it.each<[string, number, number, Run]>([
-    ['is down', 0.9, 200, { isDown: true }],
-    ['sends only heartbeats', 0.85, 500, { liar: OBEYS, rules: [ONLY_HEARTBEATS] }],
+function expectServed(waitMaxMs: number, run: Run, forMs: number): void {
+  const load = start(run);
+  const perMs = load.run(forMs) / forMs;
+  expect(perMs / before(run, true)).toBeGreaterThan(0.7);
+  expect(perMs / before(run, false)).toBeGreaterThan(0.65);
+  expect(load.cluster.waits.longestMs).toBeLessThanOrEqual(waitMaxMs);
+}
+
+describe('with long terms, clients keep 0.7 of the throughput of protocol 5 with a member down, and 0.65 without', () => {
+  it.each<Row>([
+    ['sends only heartbeats', 400, { liar: OBEYS, rules: [ONLY_HEARTBEATS] }],
     [
-      'also imitates distance while the others are busy',
-      0.7,
-      1_400,
-      { liar: OBEYS, rules: [ONLY_HEARTBEATS], options: { distancesMs: [200], extendsTimeouts: true } },
+      'also imitates distance',
+      1_200,
+      { liar: OBEYS, rules: [ONLY_HEARTBEATS], options: { ...BUSY, distancesMs: [200] } },
     ],
-    ['delays its proposals by 20 ms', 0.9, 200, { liar: OBEYS, rules: [proposesLate(20)] }],
-    ['delays its proposals by 100 ms', 0.9, 500, { liar: OBEYS, rules: [proposesLate(100)] }],
+  ])('over a minute if that member %s', (_, waitMaxMs, run) => expectServed(waitMaxMs, run, MINUTE_MS));
+
+  it.each<Row>([
+    ['is down', 400, { isDown: true }],
+    ['delays its proposals by 20 ms', 200, { liar: OBEYS, rules: [proposesLate(20)] }],
+    ['delays its proposals by 100 ms', 600, { liar: OBEYS, rules: [proposesLate(100)] }],
     [
-      'delays its proposals by 900 ms while the others are busy',
-      0.7,
-      1_400,
-      { liar: OBEYS, rules: [proposesLate(900)], options: { extendsTimeouts: true } },
+      'never votes, and delays its proposals by 900 ms while the others are busy',
+      TERM_MS,
+      { liar: OBEYS, rules: [proposesLate(900), NO_VOTES], options: BUSY },
     ],
-    ['censors requests', 0.8, 700, { liar: { strategy: 'censor' } }],
-    ...STALLINGS.map((stalling): [string, number, number, Run] => [
+    ['censors requests', 700, { liar: { strategy: 'censor' } }],
+    ...STALLINGS.map((stalling): Row => [
       `stalls (${stalling})`,
-      0.9,
-      400,
-      { liar: { strategy: 'slow-leader', stalling } },
+      TERM_MS + 300,
+      { liar: { strategy: 'slow-leader', stalling }, clients: clientsAt(12, 3) },
     ]),
     [
       "sends nothing to the clients' only member",
-      0.55,
       500,
-      { liar: OBEYS, rules: [lost({ from: [0], to: [3] })], clients: Array<number>(6).fill(3) },
+      { liar: OBEYS, rules: [lost({ from: [0], to: [3] })], clients: clientsAt(6, 3) },
     ],
-  ])('if a member %s, clients keep %d of the healthy throughput and wait at most %d ms', (_, share, waitMs, run) => {
-    const { perSecond, longestMs } = measure(run);
-    expect(perSecond / healthy.perSecond).toBeGreaterThan(share);
-    expect(longestMs).toBeLessThanOrEqual(waitMs);
+    [
+      'is slow, never votes, and hides its blocks from the next leader',
+      500,
+      { liar: OBEYS, rules: [lost({ from: [0], to: [1] }), NO_CATCH_UP, NO_VOTES, proposesLate(40)] },
+    ],
+    [
+      'ignores relayed requests for 400 ms',
+      600,
+      { liar: OBEYS, rules: [late(400, { to: [0], kinds: ['requests'] })], options: BUSY },
+    ],
+    ['has a slow disk', 700, { options: SLOW_DISK }],
+  ])('over a rotation if that member %s', (_, waitMaxMs, run) => expectServed(waitMaxMs, run, ROTATION_MS));
+});
+
+describe('with long terms', () => {
+  // For its own block, a leader waits for two backups. In protocol 5, every second collector waits only for one.
+  it.each<[string, number, Run, number]>([
+    ['equal delays', 0.97, { options: EQUAL_DELAYS }, ROTATION_MS],
+    ['varying delays', 0.95, {}, MINUTE_MS],
+    ['distant members', 0.95, { options: DISTANT }, 3 * MINUTE_MS],
+  ])('an honest swarm with %s keeps %d of the throughput of protocol 5', (_, share, run, forMs) => {
+    const load = start(run);
+    expect(load.run(forMs) / forMs / before(run, false, forMs / 4)).toBeGreaterThan(share);
   });
 
   it.each<[string, Run]>([
     ['hides its blocks from the next leader', { liar: OBEYS, rules: [lost({ from: [0], to: [1] }), NO_CATCH_UP] }],
-    ['collects the last votes of a term late', { liar: OBEYS, rules: [late(100, { to: [0], kinds: ['vote'] })] }],
     ['times out in every view', { liar: { strategy: impatient }, clients: [0, 1, 2, 3] }],
   ])('honest leaders keep their whole terms if a member %s', (_, run) => {
-    expect(new Set(measure(run).terms)).toEqual(new Set([128]));
+    const load = start(run);
+    load.run(ROTATION_MS);
+    for (const term of [1, 2, 3]) {
+      const { fromMs = 0, untilMs = 0 } = load.terms.get(term) ?? {};
+      expect(untilMs - fromMs).toBeGreaterThan(0.95 * TERM_MS);
+    }
   });
 
-  it('distant members keep 0.9 of their throughput if one of them sends only heartbeats', () => {
-    const usual = measure({ options: DISTANT }, 120);
-    const attacked = measure({ options: DISTANT, liar: OBEYS, rules: [ONLY_HEARTBEATS] }, 120);
-    expect(usual.viewsLeft).toBe(0);
-    expect(attacked.perSecond / usual.perSecond).toBeGreaterThan(0.9);
+  it('a leader with a slow disk gets only its term, although all clients call it', () => {
+    const load = start({ options: SLOW_DISK, clients: [0, 0] });
+    load.run(TERM_MS + 1_000);
+    expect([...load.terms.keys()]).toEqual([0, 1]);
   });
 
-  it('an honest swarm regains its whole terms after the network has become five times slower', () => {
-    const load = new SteadyLoad({ engine: 'hotstuff' }, [1, 2, 3]);
-    load.run(8_000);
-    load.cluster.network.impose(late(20, {}));
-    load.run(10_000);
-    const { viewsLeft } = load;
-    expect(load.run(20_000)).toBeGreaterThan(200);
-    expect(load.viewsLeft).toBe(viewsLeft);
+  it('a single member continues after its own terms', () => {
+    const load = start({ options: { members: 1, f: 0 }, clients: [0] });
+    load.run(TERM_MS + 100);
+    expect(load.run(100)).toBeGreaterThan(0);
+    expect([...load.terms.keys()]).toEqual([0, 1]);
   });
 
-  // A random schedule rarely completes a term, so it does not cover the handover to the next leader.
-  it.each([1, 2, 3, 4, 5, 6])('members agree if they crash and lose messages around the handover (seed %d)', (seed) => {
+  it('a leader that uses all of its views hands over without a timeout', () => {
+    const replica = { ...STEADY.replica, phaseTimeoutMs: 60_000, viewChangeTimeoutMaxMs: 60_000 };
+    const load = start({ options: { replica }, clients: [1] });
+    while (!load.terms.has(1) && load.cluster.elapsedMs < 2 * MINUTE_MS) load.run(1_000);
+    expect(load.run(1_000)).toBeGreaterThan(10);
+    expect([load.terms.size, load.viewsLeft]).toEqual([2, 0]);
+  });
+
+  it.each([1, 2, 3, 4, 5, 6])('members agree if they crash and lose votes at the end of a term (seed %d)', (seed) => {
     const options = { engine: 'hotstuff', disk: { ...STEADY.disk, tornRate: 0.5 }, waitMaxMs: Infinity } as const;
     const load = new SteadyLoad(options, [2, 3], seed);
     const { cluster } = load;
-    const viewNow = (): number => cluster.member(3).engine?.state().view ?? 0;
-    while (viewNow() < 123 + seed) load.run(1);
+    load.run(TERM_MS - 15 + 5 * seed);
     const rule = lost({ from: [2], kinds: ['vote'] });
     cluster.network.impose(rule);
     cluster.crash(seed % 2, 20 * seed);

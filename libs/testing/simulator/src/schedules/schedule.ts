@@ -255,6 +255,8 @@ export interface ScheduleOptions {
   readonly host: Partial<HostConfig>;
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
+  /** The disks of the first members, if they differ from `disk`. */
+  readonly disks?: readonly DiskOptions[];
   readonly workload: WorkloadOptions;
   readonly membership: MembershipOptions;
   readonly ballots: BallotsOptions;

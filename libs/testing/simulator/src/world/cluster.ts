@@ -278,7 +278,7 @@ export class Cluster {
       distancesMs: options.distancesMs ?? [],
       extendsTimeouts: options.extendsTimeouts ?? false,
       hostConfig: options.host,
-      diskOptions: options.disk,
+      diskOptions: options.disks?.[index] ?? options.disk,
       retain: options.membership.retain,
       random: own,
       watch: this.faulty.has(index) ? NO_WATCH : watch,
