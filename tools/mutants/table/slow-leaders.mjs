@@ -112,10 +112,17 @@ export const SLOW_LEADERS = [
     killers: [test('pbft/terms')],
   },
   {
+    name: 'fetched-envelopes-delay-supplier',
+    section: '3.8',
+    rule: 'A fetched envelope does not join the backlog of its supplier.',
+    patches: [patch('consensus/pool', 'origin === undefined || isFetched', 'origin === undefined')],
+    killers: [test('consensus/pool')],
+  },
+  {
     name: 'first-relay-owns-envelope',
     section: '3.8',
     rule: 'An envelope belongs to the backlog of each member that relays it.',
-    patches: [patch('consensus/pool', 'if (known.origin !== origin)', 'if (false)')],
+    patches: [patch('consensus/pool', 'known.backlog !== origin', 'false')],
     killers: [test('consensus/pool')],
   },
   {

@@ -176,6 +176,14 @@ describe("a batch while one member's backlog exceeds it", () => {
     for (const origin of [other, self]) pool.admit(envelopeOf('honest'), origin);
     expect(batchesUntilServed(pool)).toBe(0);
   });
+
+  it.each([[[self]], [[other, self]]])("has a member's own envelope before those fetched from %j", (suppliers) => {
+    const pool = new Pool({ envelopesMax: 1_000, bytesMax: 1 << 20, members: 2 });
+    for (let index = 0; index < 40; index++)
+      for (const supplier of suppliers) pool.admit(envelopeOf(`planted ${String(index)}`), supplier, true);
+    pool.admit(envelopeOf('honest'), self);
+    expect(batchesUntilServed(pool)).toBe(0);
+  });
 });
 
 it('a pool drops an old proposed envelope also after a view change, and keeps a newer one', () => {

@@ -18,6 +18,7 @@ interface Entry {
   readonly priority: number;
   /** The member from which the envelope came. Undefined if the envelope arrived inside a proposal. */
   readonly origin: MemberIndex | undefined;
+  readonly backlog: Backlog;
   /** The other members that have relayed the envelope. It belongs to their backlogs too. */
   alsoFrom?: Set<MemberIndex>;
   /** The sequence at which the envelope was last proposed in the current view. Undefined if it is not proposed. */
@@ -53,8 +54,8 @@ const OLDEST_SHARE = 4;
 /** The fraction of a batch in which the members' backlogs are served in turn, if they do not all fit. */
 const FAIR_SHARE = 1 / 2;
 
-/** Identifies a backlog: that of a member, the overdue envelopes, or those from proposals that failed. */
-type Backlog = MemberIndex | 'overdue' | 'proposals';
+/** Identifies a backlog: that of a member, the overdue envelopes, or those from a FETCH or a failed proposal. */
+type Backlog = MemberIndex | 'overdue' | 'unrelayed';
 
 /**
  * The envelopes that this member has accepted and not yet executed, in order of arrival. Both engines fill their
@@ -113,13 +114,14 @@ export class Pool {
 
   /**
    * Adds an envelope from the member `origin`. Returns a rejection if the envelope is already in the pool or the
-   * member's share is full.
+   * member's share is full. A fetched envelope does not join that member's backlog, because a faulty member could then
+   * delay an honest member's clients by relaying envelopes only to that member.
    */
-  admit(envelope: Authentic, origin: MemberIndex): Rejection | undefined {
+  admit(envelope: Authentic, origin: MemberIndex, isFetched = false): Rejection | undefined {
     const known = this.entries.get(envelope.id);
     if (known !== undefined) {
       // Otherwise a faulty member could put an honest member's envelope behind its own backlog, by relaying it first.
-      if (known.origin !== origin) (known.alsoFrom ??= new Set()).add(origin);
+      if (!isFetched && known.backlog !== origin) (known.alsoFrom ??= new Set()).add(origin);
       return reject('redundant', 'the envelope is already in the pool');
     }
     const { envelopesMax, bytesMax, members } = this.limits;
@@ -135,7 +137,7 @@ export class Pool {
         `the part of the request pool that is reserved for member ${String(origin)} is full (${held})`,
       );
     }
-    this.insert(envelope, origin);
+    this.insert(envelope, origin, isFetched);
     return undefined;
   }
 
@@ -320,18 +322,19 @@ export class Pool {
     }
     for (const entry of this.entries.values()) {
       if (entry.proposedAt !== undefined) continue;
-      add(entry.origin ?? 'proposals', entry);
+      add(entry.backlog, entry);
       entry.alsoFrom?.forEach((member) => add(member, entry));
     }
     return backlogs;
   }
 
-  private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {
+  private insert(envelope: Envelope, origin: MemberIndex | undefined, isFetched = false): Entry {
     const { priority } = envelope.summary;
     const entry: Entry = {
       envelope,
       priority,
       origin,
+      backlog: origin === undefined || isFetched ? 'unrelayed' : origin,
       proposedAt: undefined,
       lastProposedAt: undefined,
       addedAt: this.now,

@@ -13,6 +13,7 @@ import {
   type Rejection,
 } from '@concordat/protocol';
 import { isExecuted } from '../ledger';
+import type { CatchUp } from './transfer/catch-up';
 import type { Context } from './context';
 import type { Executor } from './executor';
 import { type Relay } from './relay';
@@ -22,6 +23,7 @@ export class Admission {
   constructor(
     private readonly context: Context,
     private readonly executor: Executor,
+    private readonly catchUp: CatchUp,
     private readonly relay: Relay,
   ) {}
 
@@ -49,7 +51,7 @@ export class Admission {
    */
   onRelayed(envelope: Authentic, origin: MemberIndex): void {
     if (this.isForgotten(envelope)) return;
-    this.admit(envelope, origin);
+    this.admit(envelope, origin, this.catchUp.wasAskedFor(envelope.id, origin));
     this.context.pool.setCommon(envelope.id, true);
   }
 
@@ -109,7 +111,7 @@ export class Admission {
     return undefined;
   }
 
-  private admit(envelope: Authentic, origin: MemberIndex): Rejection | undefined {
+  private admit(envelope: Authentic, origin: MemberIndex, isFetched = false): Rejection | undefined {
     const { ledger, pool } = this.context;
     if (this.executor.wasSpent(envelope.id))
       return reject(
@@ -121,7 +123,7 @@ export class Admission {
         'nonce_used',
         'the nonces are already used or below the nonce window: check whether another process signs with the same key, or a clock was set back',
       );
-    return pool.admit(envelope, origin);
+    return pool.admit(envelope, origin, isFetched);
   }
 
   /**

@@ -49,7 +49,7 @@ export function createComponents(options: ReplicaOptions, engineOf: EngineFactor
   });
   const catchUp = new CatchUp(context, engine.help, checkpoints, reconfiguration, snapshots, snapshotFetch);
   const relay = new Relay(context, engine.leaderPace);
-  const admission = new Admission(context, executor, relay);
+  const admission = new Admission(context, executor, catchUp, relay);
   return {
     context,
     engine,

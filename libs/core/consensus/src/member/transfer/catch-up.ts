@@ -85,6 +85,8 @@ export class CatchUp implements Connectivity {
   private rotation = 0;
   /** If an item must come from a specific member, its key also names that member. */
   private readonly asked = new ItemRequests();
+  /** The envelopes that were requested from each member in response to its last STATUS. */
+  private readonly askedEnvelopes = new Map<MemberIndex, ReadonlySet<Digest>>();
   private listeningSince: Millis | undefined;
   private readonly rateLimit = new FetchRateLimit();
   private readonly heartbeat: Heartbeat;
@@ -151,6 +153,11 @@ export class CatchUp implements Connectivity {
   private silentFrom(member: MemberIndex): Millis {
     const peer = this.peers.get(member);
     return peer === undefined ? (this.listeningSince ?? this.context.at) : this.quiet.silentFrom(peer);
+  }
+
+  /** Returns true if this member requested the envelope from a member whose last STATUS listed it as waiting. */
+  wasAskedFor(id: Digest, member: MemberIndex): boolean {
+    return this.askedEnvelopes.get(member)?.has(id) === true;
   }
 
   /**
@@ -470,6 +477,7 @@ export class CatchUp implements Connectivity {
     const before = this.waitingBefore.get(message.sender);
     this.waitingBefore.set(message.sender, new Set(message.waiting));
     const unknown = message.waiting.filter((id) => before?.has(id) === true && this.context.pool.get(id) === undefined);
+    this.askedEnvelopes.set(message.sender, new Set(unknown));
     if (unknown.length > 0) this.ask(message.sender, { envelopes: unknown });
   }
 }
