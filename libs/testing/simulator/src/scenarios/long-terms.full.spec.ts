@@ -1,6 +1,7 @@
 import { signMessage, timeoutDigest, type MemberIndex, type Sequence, type Signed } from '@concordat/protocol';
 import { othersOf, type AdversaryMaker } from '../adversaries/adversary';
 import { STALLINGS, type Liar, type NetworkRule, type ScheduleOptions } from '../schedules/schedule';
+import { colludingClient, hidesBacklog, PATIENT, plantsBacklog, type Collusion } from '../testing/colluding-client';
 import { late, lost } from '../testing/scene';
 import { STEADY, SteadyLoad } from '../testing/steady-load';
 import { packetOf } from '../world/packet';
@@ -50,7 +51,6 @@ function before({ options, clients }: Run, isDown: boolean, forMs = 3_000): numb
   return load.run(forMs) / forMs;
 }
 
-const PATIENT = { phaseTimeoutMs: 3_600_000 };
 const OBEYS = { strategy: (() => ({ config: PATIENT, divert: (message) => [message] })) satisfies AdversaryMaker };
 const ONLY_HEARTBEATS = lost({ from: [0], kinds: ['proposal', 'vote', 'timeout'] });
 const NO_CATCH_UP = lost({ from: [0], kinds: ['decided', 'syncInfo', 'snapshot'] });
@@ -132,6 +132,18 @@ describe('with long terms, clients keep 0.7 of the throughput of protocol 5 with
     ],
     ['has a slow disk', 700, { options: SLOW_DISK }],
   ])('over a rotation if that member %s', (_, waitMaxMs, run) => expectServed(waitMaxMs, run, ROTATION_MS));
+});
+
+it.each<[string, Collusion]>([
+  ["relays a backlog only to the clients' member", plantsBacklog(3)],
+  ['shows the backups only the end of its backlog', hidesBacklog(80)],
+])('with long terms, clients keep 0.6 of the healthy throughput if a slow leader %s', (_, collusion) => {
+  const strategy: AdversaryMaker = (tools) => collusion(tools, (count) => client(count));
+  const run = { liar: { strategy }, rules: [proposesLate(60)], clients: clientsAt(6, 3) };
+  const load = start(run);
+  const client = colludingClient(load);
+  const share = load.run(ROTATION_MS) / ROTATION_MS / before(run, false);
+  expect(share).toBeGreaterThan(0.6);
 });
 
 describe('with long terms', () => {

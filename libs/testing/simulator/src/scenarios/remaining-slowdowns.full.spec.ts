@@ -1,36 +1,33 @@
 import type { ReplicaEvent } from '@concordat/consensus';
-import type { Authentic, View } from '@concordat/protocol';
-import type { AdversaryMaker, AdversaryTools } from '../adversaries/adversary';
-import { quickHash, Random, START, Workload } from '../index';
+import type { MemberIndex, Signed, View } from '@concordat/protocol';
+import type { AdversaryTools } from '../adversaries/adversary';
 import type { NetworkRule, ScheduleOptions } from '../schedules/schedule';
+import { colludingClient, hidesBacklog, PATIENT, type Collusion } from '../testing/colluding-client';
 import { late, lost } from '../testing/scene';
 import { STEADY, SteadyLoad } from '../testing/steady-load';
-
-/** Creates a colluding client's envelope that fills half a batch. */
-type Padding = () => Authentic;
-type Strategy = (tools: AdversaryTools, padding: Padding) => ReturnType<AdversaryMaker>;
+import { packetOf } from '../world/packet';
 
 interface Attack {
   readonly options?: Partial<ScheduleOptions>;
   readonly clients?: readonly number[];
-  readonly strategy?: Strategy;
+  readonly strategy?: Collusion;
   /** Rules for the faulty member's own links. */
   readonly rules?: readonly NetworkRule[];
+  readonly forMs?: number;
 }
 
-const PATIENT = { phaseTimeoutMs: 3_600_000 };
 const clientsAt = (count: number, ...members: number[]) => members.flatMap((at) => Array<number>(count).fill(at));
 const proposesLate = (ms: number, to = [1, 2, 3]) => late(ms, { from: [0], to, kinds: ['prePrepare', 'proposal'] });
-const obeys: Strategy = () => ({ config: PATIENT, divert: (message) => [message] });
-const halfBatches: Strategy = () => ({
+const obeys: Collusion = () => ({ config: PATIENT, divert: (message) => [message] });
+const halfBatches: Collusion = () => ({
   config: { ...PATIENT, batchSize: STEADY.replica.batchSize / 2, pipelineDepth: 1 },
   divert: (message) => [message],
 });
 
 /** Pauses, then proposes half-full batches all at once to earn their allowance, and then the honest requests. */
 const padsAfterPause =
-  (pauseMs: number, batches: number): Strategy =>
-  (_, padding) => {
+  (pauseMs: number, batches: number): Collusion =>
+  ({ config: { batchSize } }, client) => {
     const held: ReplicaEvent[] = [];
     let dueAt: number | undefined;
     return {
@@ -45,7 +42,7 @@ const padsAfterPause =
         if (event.kind !== 'drained' || event.at < dueAt) return [event];
         const { at, clock } = event;
         dueAt = at + pauseMs;
-        const padded = (): ReplicaEvent[] => [{ kind: 'submit', envelope: padding(), at, clock }, event];
+        const padded = (): ReplicaEvent[] => [{ kind: 'submit', envelope: client(batchSize / 2), at, clock }, event];
         const released = held.splice(0).map((each) => ({ ...each, at, clock }));
         return [...Array.from({ length: batches }, padded).flat(), ...released, event];
       },
@@ -54,17 +51,43 @@ const padsAfterPause =
 
 /** Sends each proposal to member 1 or member 2. If member 3 receives it late, both measure only long rounds. */
 const prolongsRounds =
-  (batchSize: number): Strategy =>
+  (batchSize: number): Collusion =>
   () => ({
     config: { ...PATIENT, batchSize, pipelineDepth: 1 },
     divert: (message, to) => (message.kind === 'prePrepare' && to === 1 + (message.sequence % 2) ? [] : [message]),
   });
 
+/** Pauses, and proposes the waiting requests singly. The first proposal is sent last, so that all execute together. */
+const ordersSingly: Collusion = (tools) => {
+  const held: [MemberIndex, Signed][] = [];
+  let proposedAt = -Infinity;
+  let heldSequence = 0;
+  return {
+    config: { ...PATIENT, batchSize: 1, eagerDepth: 64, pipelineDepth: 64 },
+    divert(message, to) {
+      if (message.kind !== 'prePrepare') return [message];
+      heldSequence ||= message.sequence;
+      if (message.sequence !== heldSequence) return [message];
+      held.push([to, message]);
+      return [];
+    },
+    steer(event) {
+      if (event.at >= proposedAt + 15)
+        for (const [to, message] of held.splice(0)) tools.transmit(to, packetOf(message));
+      if (event.kind !== 'drained') return [event];
+      if (event.at < proposedAt + 80) return [];
+      proposedAt = event.at;
+      heldSequence = 0;
+      return [event];
+    },
+  };
+};
+
 /** Also requests a view change as soon as another member leads, so that each honest leader gets only its term. */
 const endingTerms =
-  (strategy: Strategy): Strategy =>
-  (tools, padding) => {
-    const adversary = strategy(tools, padding);
+  (strategy: Collusion): Collusion =>
+  (tools, client) => {
+    const adversary = strategy(tools, client);
     let view = 0 as View;
     return {
       ...adversary,
@@ -80,32 +103,29 @@ const endingTerms =
     };
   };
 
-function paddingFor({ cluster }: SteadyLoad): Padding {
-  const { signatures } = cluster;
-  const { signer, requests } = new Workload(quickHash, new Random(99), signatures, START, STEADY.workload).ofClient(0, {
-    text: 'padding',
-  });
-  const half = Array.from({ length: cluster.options.replica.batchSize / 2 }, () => [...requests]).flat();
-  let firstNonce = 1n;
-  return () => {
-    firstNonce += BigInt(half.length);
-    return signatures.signEnvelope({ signer, firstNonce, requests: half }) as Authentic;
-  };
-}
-
 const MINUTE_MS = 60_000;
 /** A term with the default timeouts. */
 const TERM_MS = 5_000;
+/** For attacks that are slow to simulate. A rotation has the same share of faulty time as a minute. */
+const ROTATION_MS = 4 * TERM_MS;
 
 /** Measures the attack from its start. `share` compares the throughput with that while the attacker is down. */
-function measure({ options, clients = clientsAt(2, 1, 2, 3), strategy = obeys, rules = [] }: Attack) {
-  const liars = [{ member: 0, strategy: (tools: AdversaryTools) => endingTerms(strategy)(tools, () => padding()) }];
+function measure({
+  options,
+  clients = clientsAt(2, 1, 2, 3),
+  strategy = obeys,
+  rules = [],
+  forMs = MINUTE_MS,
+}: Attack) {
+  const liars = [
+    { member: 0, strategy: (tools: AdversaryTools) => endingTerms(strategy)(tools, (count) => client(count)) },
+  ];
   const attacked = new SteadyLoad({ ...options, liars, waitMaxMs: Infinity }, clients);
-  const padding = paddingFor(attacked);
+  const client = colludingClient(attacked);
   const { cluster } = attacked;
   for (const rule of rules) cluster.network.impose(rule);
   cluster.waits.onStable();
-  const perMs = attacked.run(MINUTE_MS) / MINUTE_MS;
+  const perMs = attacked.run(forMs) / forMs;
   expect(cluster.member(0).isUp).toBe(true);
   const down = new SteadyLoad({ ...options }, clients);
   down.cluster.crash(0, 'for-good');
@@ -136,6 +156,14 @@ const ATTACKS: [string, Attack][] = [
   ],
   ['delays the proposals for a single client by 8 ms', { clients: [3], rules: [proposesLate(8)] }],
   ['delays its NEW-VIEW', { rules: [late(900, { from: [0], kinds: ['newView'] }), proposesLate(200)] }],
+  [
+    'orders their requests singly after each pause',
+    { strategy: ordersSingly, clients: clientsAt(16, 3), forMs: ROTATION_MS },
+  ],
+  [
+    'shows the backups only the end of its backlog',
+    { strategy: hidesBacklog(400), rules: [proposesLate(400)], forMs: ROTATION_MS },
+  ],
 ];
 
 describe('clients keep 0.7 of their throughput over a minute if a PBFT leader ends all other terms, and', () => {
