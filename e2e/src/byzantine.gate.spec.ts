@@ -58,8 +58,8 @@ const LIE_AT = 24;
  */
 const COLLECTED = [
   [96, 0],
-  [98, 1],
-  [100, 2],
+  [4_192, 1],
+  [8_288, 2],
 ] as const;
 
 const WAYS: readonly Way[] = [

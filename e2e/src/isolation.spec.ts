@@ -99,13 +99,15 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
       return liar.votedFor.has(decided + 3) && newest > liar.votedIn ? committee.leaderOf(newest as View) : undefined;
     });
 
-  /** Forces several PBFT view changes, and returns the successive leaders. */
+  /** Forces several changes of the leader, and returns the successive leaders. */
   async function successors(): Promise<string[]> {
     const leaders: string[] = [];
-    const viewOf = async (): Promise<number> => metric(swarm.member(0), 'consensus_view');
+    const { newest } = await epochsOf(swarm, swarm.member(0), primitives);
+    const termOf = async (): Promise<number> =>
+      newest.termOf((await metric(swarm.member(0), 'consensus_view')) as View);
     await swarm.decideEverywhere('catch up');
-    const from = await viewOf();
-    while ((await viewOf()) < from + 4) {
+    const from = await termOf();
+    while ((await termOf()) < from + 4) {
       const leader = await swarm.leader();
       const witnesses = [0, 1, 2].filter((index) => index !== leader).map((index) => swarm.member(index));
       const left = (): Promise<number[]> =>
@@ -127,18 +129,6 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
       leaders.push(seen);
       await swarm.decideEverywhere(seen);
     }
-    return leaders;
-  }
-
-  /** Returns the members that propose during several HotStuff leader rotations. */
-  async function proposers(): Promise<string[]> {
-    const leaders: string[] = [];
-    bus.subscribe(subjectsOf('e2e').allConsensus, (_, subject) => {
-      const [, , , sender = '', kind] = subject.split('.');
-      if (kind === 'proposal') leaders.push(sender);
-    });
-    await bus.flush();
-    for (let n = 0; n < 8; n++) await swarm.member(n % 3).decide(n);
     return leaders;
   }
 
@@ -209,7 +199,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
   });
 
   it('removes an excluded member from the leader rotation', async () => {
-    const leaders = engine === 'pbft' ? await successors() : await proposers();
+    const leaders = await successors();
     expect(leaders).not.toContain(LIAR);
     expect(new Set(leaders).size).toBeGreaterThan(1);
   });

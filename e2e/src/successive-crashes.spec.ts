@@ -36,8 +36,8 @@ describe('successive crashes of members', () => {
     load = new Load(swarm.members, 1);
     for (const [index, member] of swarm.members.entries()) {
       await moreDecisions(load, 20);
+      await until(`${member.name} leads`, async () => (await swarm.leader()) === index, 60_000);
       await member.end('SIGKILL');
-      // These decisions take more views than one rotation of leaders, so they include the killed member's turn.
       await moreDecisions(load, 20);
       await expectVotesAfterRestart(swarm, index);
     }

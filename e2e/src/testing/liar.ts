@@ -73,7 +73,10 @@ export class Liar {
   equivocateAbove(committee: Committee, from: number, at: number): void {
     const subjects = subjectsOf(this.swarm.genesis.swarm);
     const reported = new Set<string>([this.name]);
-    for (let next = from + 1; next <= from + 2 * committee.n; next++) {
+    const lastViews = committee.voters.map(
+      (_, ahead) => committee.nextTermAfter(view(from + 2 + ahead * committee.viewsPerTerm)) - 1,
+    );
+    for (const next of [from + 1, ...lastViews]) {
       const collector = collectorOf(committee, view(next));
       if (reported.has(collector)) continue;
       reported.add(collector);

@@ -104,15 +104,20 @@ export class WhyCase {
 
   /** The leader of the view that this member is in or is changing to. */
   get leader(): MemberView | undefined {
-    const { state, committee, swarm } = this.input;
-    return swarm.members[committee.leaderOf(Math.max(state.view, state.promisedView) as View)];
+    const { committee, swarm } = this.input;
+    return swarm.members[committee.leaderOf(this.requestedView)];
   }
 
   /** The member that leads after the current leader. */
   get nextLeader(): NodeId | undefined {
+    const { committee } = this.input;
+    return this.name(committee.leaderOf(committee.nextTermAfter(this.requestedView)));
+  }
+
+  /** The view that this member requests, or else its current view. */
+  get requestedView(): View {
     const { state, committee } = this.input;
-    const view = Math.max(state.view, state.promisedView) as View;
-    return this.name(committee.leaderOf(committee.nextTermAfter(view)));
+    return state.promisedView > state.view ? committee.viewAfterTimeout((state.promisedView - 1) as View) : state.view;
   }
 
   name(member: MemberIndex): NodeId | undefined {

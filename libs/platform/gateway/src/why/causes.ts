@@ -85,7 +85,7 @@ const votesMissing: Rule = (found) => {
 const viewChange: Rule = (found) => {
   if (found.stage !== 'view-change') return undefined;
   const { state, committee } = found.input;
-  const view = String(state.promisedView);
+  const view = String(found.requestedView);
   const leader = String(found.leader?.nodeId);
   if (!committee.isQuorum(found.have))
     return {

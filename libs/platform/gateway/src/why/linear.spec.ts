@@ -119,14 +119,14 @@ describe('diagnosis of a pending proposal in HotStuff', () => {
       given: {
         failedViews: 1,
         progress: { ...block, phase: 'prepare' },
-        state: { promisedView: view(8), asking: membersOf(1) },
+        state: { view: view(16_000), promisedView: view(16_001), asking: membersOf(1) },
       },
       expected: {
         phase: 'view-change',
         leader: 'n0' as never,
         have: { members: ['n1'] as never, weight: 1 },
         reasons: [
-          'This member has abandoned view 16383 and requests view 8. A view change needs a quorum, but so far it is requested only by n1.',
+          'This member has abandoned view 16000 and requests view 16384. A view change needs a quorum, but so far it is requested only by n1.',
           '1 view has failed since the last decision: a quorum timed out waiting for a block or for its certificate.',
         ],
       },
