@@ -5,7 +5,7 @@ const TERM = 4_096;
 
 /** Returns a witness that has seen honest terms with these numbers of blocks, and its findings. */
 function afterTerms(...blocks: number[]) {
-  const swarm = new ObservedSwarm({ engine: 'hotstuff', table: { protocol: 6 } });
+  const swarm = new ObservedSwarm({ engine: 'hotstuff', protocol: 6 });
   const findings: string[] = [];
   for (const [term, count] of blocks.entries()) {
     const leader = swarm.committee.leaderOf(view(term * TERM));
