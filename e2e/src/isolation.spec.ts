@@ -99,15 +99,13 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
       return liar.votedFor.has(decided + 3) && newest > liar.votedIn ? committee.leaderOf(newest as View) : undefined;
     });
 
-  /** Forces several changes of the leader, and returns the successive leaders. */
+  /** Forces several PBFT view changes, and returns the successive leaders. */
   async function successors(): Promise<string[]> {
     const leaders: string[] = [];
-    const { newest } = await epochsOf(swarm, swarm.member(0), primitives);
-    const termOf = async (): Promise<number> =>
-      newest.termOf((await metric(swarm.member(0), 'consensus_view')) as View);
+    const viewOf = async (): Promise<number> => metric(swarm.member(0), 'consensus_view');
     await swarm.decideEverywhere('catch up');
-    const from = await termOf();
-    while ((await termOf()) < from + 4) {
+    const from = await viewOf();
+    while ((await viewOf()) < from + 4) {
       const leader = await swarm.leader();
       const witnesses = [0, 1, 2].filter((index) => index !== leader).map((index) => swarm.member(index));
       const left = (): Promise<number[]> =>
@@ -129,6 +127,22 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
       leaders.push(seen);
       await swarm.decideEverywhere(seen);
     }
+    return leaders;
+  }
+
+  /** Returns the successive HotStuff leaders of one rotation. */
+  async function proposers(): Promise<string[]> {
+    const leaders: string[] = [];
+    bus.subscribe(subjectsOf('e2e').allConsensus, (_, subject) => {
+      const [, , , sender = '', kind] = subject.split('.');
+      if (kind === 'proposal' && sender !== leaders.at(-1)) leaders.push(sender);
+    });
+    await bus.flush();
+    const hasRotated = async (): Promise<boolean> => {
+      await swarm.member(0).decide('lead me');
+      return new Set(leaders).size < leaders.length;
+    };
+    await until('a member leads again', hasRotated, 90_000);
     return leaders;
   }
 
@@ -199,7 +213,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
   });
 
   it('removes an excluded member from the leader rotation', async () => {
-    const leaders = await successors();
+    const leaders = engine === 'pbft' ? await successors() : await proposers();
     expect(leaders).not.toContain(LIAR);
     expect(new Set(leaders).size).toBeGreaterThan(1);
   });
