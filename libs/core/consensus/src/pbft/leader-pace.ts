@@ -85,9 +85,10 @@ export class LeaderPace implements LeaderWatch {
     const { pool, ledger } = this.context;
     for (const id of this.waiting.keys()) {
       const envelope = pool.get(id);
-      if (envelope !== undefined && !isExecuted(ledger, envelope)) return this.addWait();
+      if (envelope !== undefined && !isExecuted(ledger, envelope)) break;
       this.waiting.delete(id);
     }
+    if (this.waiting.size > 0) this.addWait();
   }
 
   /** Forgets the lateness, because it is not that of the current leader. */
