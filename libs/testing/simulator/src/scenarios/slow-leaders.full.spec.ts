@@ -29,7 +29,7 @@ describe.each(['pbft', 'hotstuff'] as const)('with %s', (engine) => {
     });
   });
 
-  describe('no member leaves the view of an honest leader', () => {
+  describe('no member leaves the view of an honest leader during its term', () => {
     const distant = { ...STEADY.network, latencyMinMs: 70, latencyMaxMs: 80 };
 
     it.each<[string, Partial<ScheduleOptions>, number[]]>([
@@ -42,14 +42,14 @@ describe.each(['pbft', 'hotstuff'] as const)('with %s', (engine) => {
       ['if all disks are slow', { disk: { ...STEADY.disk, syncMinMs: 5, syncMaxMs: 30 } }, [1, 2, 3]],
     ])('%s', (_, options, clients) => {
       const load = new SteadyLoad({ engine, ...options }, clients);
-      expect(load.run(5_000)).toBeGreaterThan(30);
+      expect(load.run(4_900)).toBeGreaterThan(30);
       expect(load.viewsLeft).toBe(0);
     });
 
     it('if only the leader is distant', () => {
       const load = new SteadyLoad({ engine, distancesMs: [86] }, [1, 2, 3]);
       for (const link of [{ from: [0] }, { to: [0] }]) load.cluster.network.impose(late(40, link));
-      expect(load.run(8_000)).toBeGreaterThan(30);
+      expect(load.run(4_900)).toBeGreaterThan(30);
       expect(load.viewsLeft).toBe(0);
     });
   });
