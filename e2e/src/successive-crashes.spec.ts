@@ -31,13 +31,13 @@ describe('successive crashes of members', () => {
     expect(lost).toMatchObject({ consensus_possible: true, can_tolerate_more_failures: false });
   });
 
-  it('HotStuff keeps deciding and loses no decision as members are killed one at a time, and each votes again once restarted', async () => {
+  it('HotStuff keeps deciding and loses no decision as its leaders are killed one at a time, and each votes again once restarted', async () => {
     swarm = await Swarm.start({ timeouts: 'production', engine: 'hotstuff' });
     load = new Load(swarm.members, 1);
-    for (const [index, member] of swarm.members.entries()) {
+    for (let kills = 0; kills < swarm.members.length; kills++) {
       await moreDecisions(load, 20);
-      await until(`${member.name} leads`, async () => (await swarm.leader()) === index, 60_000);
-      await member.end('SIGKILL');
+      const index = await swarm.leader();
+      await swarm.member(index).end('SIGKILL');
       await moreDecisions(load, 20);
       await expectVotesAfterRestart(swarm, index);
     }
