@@ -80,7 +80,10 @@ export class HostTelemetry {
         const fields = { view, leader: committee().member(committee().leaderOf(view))?.nodeId, reason };
         metrics.viewsLeft.inc(reason);
         // The end of a term is planned, so it must not look like a failure to an alert (Spec §3.8).
-        if (reason === 'term') return termLog.line(fields);
+        if (reason === 'term') {
+          termLog.line(fields);
+          return;
+        }
         metrics.viewChanges.inc();
         this.failedViews.onLeftUnplanned();
         leftLog.line(fields);
