@@ -79,7 +79,7 @@ export const WITNESS = [
       patch('evidence/witness/slot-window', '(!hasView(a) || a.view === b.view) &&', ''),
       patch(
         'evidence/witness/slot-window',
-        'const inView = hasView(statement) ? view % views : 0;',
+        'const inView = hasView(statement) ? views.placeOf(view) : 0;',
         'const inView = 0;',
       ),
       patch('protocol/messages/kinds', ' && a.view === b.view', ''),
