@@ -5,10 +5,14 @@ import { shareKept, STEADY, SteadyLoad } from '../testing/steady-load';
 const clientsAt = (count: number, ...members: number[]) => members.flatMap((at) => Array<number>(count).fill(at));
 const stalls = (stalling: Stalling, member = 0): Liar => ({ member, strategy: 'slow-leader', stalling });
 
-describe.each(['pbft', 'hotstuff'] as const)('with %s', (engine) => {
+// long-terms.full.spec.ts covers HotStuff from protocol 6 on.
+describe.each([
+  { engine: 'pbft', protocol: STEADY.protocol },
+  { engine: 'hotstuff', protocol: 5 },
+] as const)('with $engine', ({ engine, protocol }) => {
   describe('honest clients keep 0.7 of their throughput and wait at most 2 s', () => {
     it.each(STALLINGS)('if a leader stalls (%s) and all clients use one member', (stalling) => {
-      expect(shareKept({ engine, liars: [stalls(stalling)] }, clientsAt(12, 3))).toBeGreaterThan(0.7);
+      expect(shareKept({ engine, protocol, liars: [stalls(stalling)] }, clientsAt(12, 3))).toBeGreaterThan(0.7);
     });
 
     it.each(STALLINGS)('if a leader stalls (%s) in protocol 1', (stalling) => {
@@ -17,7 +21,7 @@ describe.each(['pbft', 'hotstuff'] as const)('with %s', (engine) => {
 
     it('if two of seven members stall', () => {
       const liars = [stalls('long-pauses'), stalls('trickle', 1)];
-      expect(shareKept({ engine, members: 7, f: 2, liars }, [2, 3, 4, 5])).toBeGreaterThan(0.7);
+      expect(shareKept({ engine, protocol, members: 7, f: 2, liars }, [2, 3, 4, 5])).toBeGreaterThan(0.7);
     });
 
     it('if a leader withholds its votes and sends its proposals late to one member', () => {
@@ -25,7 +29,7 @@ describe.each(['pbft', 'hotstuff'] as const)('with %s', (engine) => {
         cluster.network.impose(lost({ from: [0], kinds: ['commit', 'vote'] }));
         cluster.network.impose(late(100, { from: [0], to: [3], kinds: ['prePrepare', 'proposal'] }));
       };
-      expect(shareKept({ engine }, [1, 2, 3], attack)).toBeGreaterThan(0.7);
+      expect(shareKept({ engine, protocol }, [1, 2, 3], attack)).toBeGreaterThan(0.7);
     });
   });
 
@@ -41,13 +45,13 @@ describe.each(['pbft', 'hotstuff'] as const)('with %s', (engine) => {
       ['if all members are far apart', { network: distant, roundTripMs: 140 }, clientsAt(3, 1, 2, 3)],
       ['if all disks are slow', { disk: { ...STEADY.disk, syncMinMs: 5, syncMaxMs: 30 } }, [1, 2, 3]],
     ])('%s', (_, options, clients) => {
-      const load = new SteadyLoad({ engine, ...options }, clients);
+      const load = new SteadyLoad({ engine, protocol, ...options }, clients);
       expect(load.run(5_000)).toBeGreaterThan(30);
       expect(load.viewsLeft).toBe(0);
     });
 
     it('if only the leader is distant', () => {
-      const load = new SteadyLoad({ engine, distancesMs: [86] }, [1, 2, 3]);
+      const load = new SteadyLoad({ engine, protocol, distancesMs: [86] }, [1, 2, 3]);
       for (const link of [{ from: [0] }, { to: [0] }]) load.cluster.network.impose(late(40, link));
       expect(load.run(8_000)).toBeGreaterThan(30);
       expect(load.viewsLeft).toBe(0);
