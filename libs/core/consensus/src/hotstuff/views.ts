@@ -18,6 +18,7 @@ import type { LeavingReason, RunningTimer } from '../replica';
 import type { Chain } from './chain';
 import { Pacemaker } from './pacemaker';
 import type { Safety } from './safety';
+import { TermLimit } from './term-limit';
 import { ViewPace } from './view-pace';
 
 /**
@@ -25,24 +26,27 @@ import { ViewPace } from './view-pace';
  * is unreachable.
  */
 const ABSENT_SHARE = 1 / 8;
-/** A faulty member can make three views fail in a row: the one whose votes it collects, and the two that it leads. */
+/** A faulty member can make at most three views fail in a row: the one whose votes it collects, and two that it leads. */
 const VIEWS_PER_MEMBER = 3;
 /**
  * The number of additional views in which a member does not vote after an incomplete write to its vote log. The lost
- * records may have contained votes up to this many views after the highest view that the member still knows.
+ * records may have contained votes up to this many views after the highest view that the member still knows. Views that
+ * a timeout certificate can skip do not count.
  */
 const TORN_VIEWS = 4;
 
 /** Manages views (Spec §4.6): the current view, the certificates that justify it, and its timeout. */
 export class Views {
   private readonly pacemaker: Pacemaker;
-  private readonly pace: ViewPace;
+  /** Exactly one of these two rules against slow leaders applies, depending on the epoch's protocol. */
+  private readonly pace: ViewPace | undefined;
+  private readonly term: TermLimit | undefined;
   /**
    * The quorum certificate with the highest view (highQC in the HotStuff paper). Undefined while only the epoch's root
    * is certified.
    */
   private certificate: QuorumCertificate | undefined;
-  /** The timeout certificate of the previous view, if that certificate started the current view. */
+  /** The timeout certificate that started the current view, if any. */
   private timeoutCertificate: TimeoutCertificate | undefined;
   private mustPropose = false;
   /** The highest view in which this member has timed out. */
@@ -51,7 +55,7 @@ export class Views {
   private readonly timeouts = new Map<MemberIndex, Verified<Timeout>>();
   private timed: RunningTimer | undefined;
   private timedView: View | undefined;
-  /** The view's whole timeout, if the timer was set to a shorter time because its leaders are slow. Otherwise 0. */
+  /** The view's whole timeout, if the timer was set to a shorter time by a rule against slow leaders. Otherwise 0. */
   private shortenedFromMs = 0;
 
   constructor(
@@ -64,7 +68,8 @@ export class Views {
       baseMs: () => context.timeouts.viewMs,
       maxMs: context.config.viewChangeTimeoutMaxMs,
     });
-    this.pace = new ViewPace(context);
+    if (context.committee.hasLongTerms) this.term = new TermLimit(context);
+    else this.pace = new ViewPace(context);
     this.syncContext();
   }
 
@@ -110,8 +115,19 @@ export class Views {
 
   /** Processes verified certificates. A certificate is valid regardless of the member that delivered it. */
   learn({ justify, timeouts }: ViewProof): void {
+    const { context } = this;
+    const before = context.view;
     if (justify !== undefined) this.onCertificate(justify);
     if (timeouts !== undefined) this.onTimeoutCertificate(timeouts);
+    if (context.view > before) this.enforceTerm();
+  }
+
+  /** Runs when a view begins, before its block is proposed or gets a vote. Later, the view timer ends the term. */
+  private enforceTerm(): void {
+    const { context, term } = this;
+    if (term === undefined) return;
+    if (term.leftMs <= 0) this.giveUp(context.view, 'term');
+    else if (term.passesOverOldest) this.giveUp(context.view, 'slow-leader');
   }
 
   private onCertificate(certificate: QuorumCertificate): void {
@@ -121,7 +137,7 @@ export class Views {
     const mustPropose = !isHere || this.chain.hasUndecided(digest) || this.endsEpoch;
     this.apply(certificate);
     if (!this.pacemaker.onCertified(view)) return;
-    this.pace.end(true);
+    this.pace?.end(true);
     this.timeoutCertificate = undefined;
     this.mustPropose = mustPropose;
     this.syncContext();
@@ -129,7 +145,7 @@ export class Views {
 
   private onTimeoutCertificate(timeouts: TimeoutCertificate): void {
     if (!this.pacemaker.onTimeoutCertificate(timeouts.view)) return;
-    this.pace.end(false);
+    this.pace?.end(false);
     this.timeoutCertificate = timeouts;
     // The new leader must propose even if its pool is empty. A quorum timed out, which shows that those members were
     // waiting for a proposal.
@@ -164,10 +180,14 @@ export class Views {
     if (earlier !== undefined && earlier.view >= view) return;
     this.timeouts.set(sender, message);
     // If the view's own leader has timed out, the view cannot succeed, so time out immediately.
-    if (view === this.context.view && sender === this.context.leader) this.giveUp(view, 'joined');
+    if (view === this.context.view && sender === this.context.leader) this.giveUp(view, this.reasonToJoin);
     const { join, complete } = this.pacemaker.onTimeout(sender, view);
-    if (join !== undefined) this.giveUp(join, 'joined');
+    if (join !== undefined) this.giveUp(join, this.reasonToJoin);
     if (complete !== undefined) this.onTimeoutCertificate(this.certificateOf(complete));
+  }
+
+  private get reasonToJoin(): LeavingReason {
+    return this.term?.isEndPlanned === true ? 'term' : 'joined';
   }
 
   private certificateOf(view: View): TimeoutCertificate {
@@ -185,8 +205,11 @@ export class Views {
   giveUp(view: View, reason: LeavingReason): void {
     const { context } = this;
     if (!context.votes || view !== context.view || view <= this.timedOutThrough) return;
+    // A member that times out alone may do so in every view of a long term. It reports only the first one.
+    const isRepeated =
+      this.timedOutThrough > ROOT_VIEW && view < context.committee.viewAfterTimeout(this.timedOutThrough);
     this.markTimedOut(view);
-    context.emit({ kind: 'viewLeft', view, reason });
+    if (!isRepeated) context.emit({ kind: 'viewLeft', view, reason });
     const { view: newest, digest } = this.newest;
     const highest = { view: newest, digest };
     context.vote({
@@ -223,7 +246,8 @@ export class Views {
    */
   abstain(): View {
     const { context, safety } = this;
-    const through = (Math.max(context.view, safety.state.votedView) + TORN_VIEWS) as View;
+    let through = Math.max(context.view, safety.state.votedView) as View;
+    for (let step = 0; step < TORN_VIEWS; step++) through = context.committee.viewAfterTimeout(through);
     safety.voted(through);
     context.emit({ kind: 'persist', record: { kind: 'abstention', epoch: context.committee.epoch, through } });
     context.emit({ kind: 'viewLeft', view: context.view, reason: 'torn-log' });
@@ -239,6 +263,7 @@ export class Views {
   private syncContext(): void {
     const { context, pacemaker } = this;
     context.view = pacemaker.view;
+    this.term?.onViewEntered();
     context.promisedView = Math.max(pacemaker.view, this.timedOutThrough + 1) as View;
     for (const [member, { view }] of this.timeouts) if (view < context.view) this.timeouts.delete(member);
   }
@@ -261,22 +286,29 @@ export class Views {
   /** Runs after every event. Starts one timer per view while progress is expected, and cancels the timer otherwise. */
   updateTimer(touch: Connectivity): void {
     const { view } = this.context;
-    if (!this.expectsProgress) {
+    const { expectsProgress } = this;
+    this.term?.update(expectsProgress);
+    if (!expectsProgress) {
       if (this.timedView !== undefined) this.context.emit({ kind: 'cancelTimer', timer: 'progress' });
       this.timed = undefined;
       this.timedView = undefined;
-      this.pace.cancel();
+      this.pace?.cancel();
     } else if (this.timedView !== view) {
       const absentMs = this.pacemaker.lengthMs * ABSENT_SHARE;
       const lengthMs = this.areLeadersReachable(touch) ? this.pacemaker.lengthMs : absentMs;
-      this.pace.start();
-      this.startTimer(lengthMs, Math.min(lengthMs, Math.max(absentMs, this.paceLeftMs)));
+      this.pace?.start();
+      this.startTimer(lengthMs, Math.min(lengthMs, Math.max(absentMs, this.allowedMs)));
     }
   }
 
-  /** If more views have failed than faulty members can explain, the network is slow, and only the timeout applies. */
-  private get paceLeftMs(): number {
-    return this.pacemaker.failedViews < VIEWS_PER_MEMBER * this.context.committee.f ? this.pace.leftMs : Infinity;
+  /** The time that the rule against slow leaders leaves for the current view. */
+  private get allowedMs(): number {
+    const { context, pace, pacemaker, term } = this;
+    // A leader ends its term only between two blocks.
+    if (term !== undefined) return context.leader === context.self ? Infinity : term.leftMs;
+    // If more views have failed than faulty members can explain, the network is slow, and only the timeout applies.
+    const isNetworkSlow = pacemaker.failedViews >= VIEWS_PER_MEMBER * context.committee.f;
+    return pace === undefined || isNetworkSlow ? Infinity : pace.leftMs;
   }
 
   /**
@@ -286,7 +318,7 @@ export class Views {
   onTimer(touch: Connectivity): void {
     if (!this.expectsProgress) this.timedView = undefined;
     else if (touch.isOutOfTouch) {
-      this.pace.cancel();
+      this.pace?.cancel();
       this.startTimer(this.context.config.statusIntervalMs);
     } else this.extendOrGiveUp(touch);
   }
@@ -294,12 +326,13 @@ export class Views {
   /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
   private extendOrGiveUp(touch: Connectivity): void {
     const { at, timeouts, view } = this.context;
-    const { paceLeftMs } = this;
+    const { allowedMs } = this;
     const lengthMs = Math.max(this.shortenedFromMs, timeouts.leastViewMs(this.areLeadersReachable(touch)));
     const leftMs = (this.timed?.startedAt ?? -Infinity) + lengthMs - at;
-    const delayMs = Math.ceil(Math.min(leftMs, paceLeftMs, timeouts.viewMs * ABSENT_SHARE));
+    const delayMs = Math.ceil(Math.min(leftMs, allowedMs, timeouts.viewMs * ABSENT_SHARE));
     if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
-    else this.giveUp(view, leftMs > 0 ? 'slow-leader' : 'timeout');
+    else if (leftMs <= 0) this.giveUp(view, 'timeout');
+    else this.giveUp(view, this.term === undefined ? 'slow-leader' : 'term');
   }
 
   /**

@@ -1,3 +1,6 @@
+import { sequence, view, ZERO_DIGEST } from '@concordat/protocol';
+import { Driver } from '../testing/driver';
+import { envelopeOf } from '../testing/fixtures';
 import { PacedMember } from '../testing/paced-member';
 
 const TERM_MS = 5_000;
@@ -13,6 +16,12 @@ function enterNextView(member: PacedMember, delayMs: number): PacedMember {
   return member.pass(delayMs).receive(member.newView(1, [...others, own], []));
 }
 
+/** Makes a checkpoint stable that the member has not executed. */
+function leaveBehind(member: PacedMember): void {
+  const content = { stateDigest: ZERO_DIGEST, boundary: sequence(0), nextTableHash: ZERO_DIGEST };
+  for (const sender of member.running) member.from(sender, { kind: 'checkpoint', sequence: sequence(1024), content });
+}
+
 describe("a PBFT leader's term", () => {
   it('is not shortened by a member that finds the leader slow', () => {
     const backup = new PacedMember(3).serve(11, 450).pass(49);
@@ -24,6 +33,21 @@ describe("a PBFT leader's term", () => {
     const member = requested(new PacedMember(self), 2).pass(TERM_MS - 1);
     expect(member.promisedView).toBe(0);
     expect(member.pass(1).promisedView).toBe(1);
+  });
+
+  it('is not shortened by a member that shows a backup only the end of its backlog', () => {
+    const leader = new Driver(0, { config: { batchSize: 4, pipelineDepth: 1 } }).start();
+    const start = { view: view(0), sequence: sequence(0) };
+    const backlog = Array.from({ length: 20 }, (_, index) => envelopeOf(`backlog ${String(index)}`));
+    const last = envelopeOf('last');
+    leader.from(3, { kind: 'requests', ...start, envelopes: [...backlog, last] });
+    leader.from(1, {
+      ...{ kind: 'status', ...start, promisedView: view(0), headDigest: ZERO_DIGEST },
+      ...{ stableSequence: sequence(0), oldestSequence: sequence(1) },
+      ...{ slots: [], waiting: [last.id], unheard: [], viewChangesHeld: [] },
+    });
+    const proposal = leader.drained().signed.find((message) => message.kind === 'prePrepare');
+    expect(proposal?.batch?.envelopes.map(({ id }) => id)).toContain(last.id);
   });
 
   it('does not end the view if no member requests that', () => {
@@ -66,6 +90,17 @@ describe('after the term, a PBFT member', () => {
     const backup = new PacedMember(3);
     backup.running = [0, 2];
     expect(requested(backup.pass(TERM_MS), sender, 2).promisedView).toBe(2);
+  });
+
+  it.each([
+    ['stays if it still lacks a checkpoint from before the term', true, 1],
+    ['leaves although it lacks a checkpoint from this term', false, 2],
+  ])('%s', (_, isBefore, promised) => {
+    const backup = new PacedMember(3);
+    if (isBefore) leaveBehind(backup);
+    enterNextView(backup, 0);
+    if (!isBefore) leaveBehind(backup);
+    expect(requested(backup, 2, 2).pass(TERM_MS).promisedView).toBe(promised);
   });
 
   it('skips no leader after a pause of its own', () => {

@@ -155,10 +155,9 @@ export class CatchUp implements Connectivity {
     return peer === undefined ? (this.listeningSince ?? this.context.at) : this.quiet.silentFrom(peer);
   }
 
-  /** Returns true if this member requested the envelope because a peer's last STATUS listed it as waiting. */
-  wasAskedFor(id: Digest): boolean {
-    for (const ids of this.askedEnvelopes.values()) if (ids.has(id)) return true;
-    return false;
+  /** Returns true if this member requested the envelope from a member whose last STATUS listed it as waiting. */
+  wasAskedFor(id: Digest, member: MemberIndex): boolean {
+    return this.askedEnvelopes.get(member)?.has(id) === true;
   }
 
   /**
@@ -301,6 +300,8 @@ export class CatchUp implements Connectivity {
       unheard: message.unheard,
       ...(message.quietIntervalMs === undefined ? {} : { quietIntervalMs: message.quietIntervalMs }),
     });
+    const [oldest] = message.waiting;
+    if (oldest !== undefined) context.pool.expedite(oldest, sender);
     const answered = this.answeredAt.get(sender);
     // A STATUS cannot reflect a response that was sent less than a round trip ago.
     const intervalMs = Math.max(ANSWER_INTERVAL_MS, context.timeouts.roundTripMs());
