@@ -14,6 +14,13 @@ export function apiAt(url: string, session: Session, Api = HttpApi): HttpApi {
   return new Api(url, token, { ca, proof, connectMs, context: session.target.context?.name });
 }
 
+/** Returns a client for each known member, without failover. If the user has named a member, it returns only that one. */
+export function memberApisOf(options: ServerOptions, session: Session): HttpApi[] {
+  const isNamed = options.server !== undefined || session.setting('CONCORDAT_URL') !== undefined;
+  const urls = new Set([memberUrlOf(options, session), ...(isNamed ? [] : session.target.urlsOf('member'))]);
+  return [...urls].map((url) => apiAt(url, session));
+}
+
 /**
  * Returns a client for the member that `memberUrlOf` selects. It fails over to the other members of a context, unless
  * the user has named one. Throws a CliError if the address or token is invalid.

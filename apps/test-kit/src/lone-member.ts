@@ -9,6 +9,7 @@ import {
   LogTimeOrigin,
   type MemberPort,
   type MemberState,
+  NodeSurvey,
   type OrderRequest,
   processMemory,
   type SwarmIdentity,
@@ -56,6 +57,7 @@ export class LoneMember implements MemberPort {
   readonly reads: UnorderedReads;
   readonly keepAlives: KeepAlives;
   readonly confirmations = new EpochConfirmations(this, withoutPeers);
+  readonly survey: NodeSurvey = new NodeSurvey(this, withoutPeers);
   readonly timeOrigin = new LogTimeOrigin();
   readonly live = new LiveEvents();
   readonly load = new UnslicedLoad();
@@ -74,6 +76,7 @@ export class LoneMember implements MemberPort {
   /** Set if the host has failed, which is a bug. */
   failure: HaltReason | undefined;
 
+  readonly publicKeys: MemberPort['publicKeys'];
   readonly now: () => Millis;
   readonly clock: () => Millis;
   readonly monotonicMs: () => number;
@@ -107,6 +110,7 @@ export class LoneMember implements MemberPort {
     this.nodeId = identity.nodeId;
     this.swarmId = identity.swarmId;
     this.genesis = identity.genesis;
+    this.publicKeys = () => identity.keys.publicKeys();
     this.now = now;
     this.clock = now;
     this.monotonicMs = clock.callTimeMs;

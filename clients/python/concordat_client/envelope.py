@@ -52,9 +52,9 @@ def create_request(value: object, expires_at_ms: int, fields: Json) -> Request:
     return Request(expires_at_ms, data, content + text("") + long(data) + short(metadata), metadata)
 
 
-def create_state_request(data: bytes, expires_at_ms: int, priority: str) -> Request:
+def create_state_request(data: bytes, expires_at_ms: int, priority: str, metadata: bytes = b"") -> Request:
     content = u8(STATE_CATEGORY) + _choice("priority", priority, PRIORITIES)
-    return Request(expires_at_ms, data, content + text("") + long(data) + short(b""))
+    return Request(expires_at_ms, data, content + text("") + long(data) + short(metadata), metadata)
 
 
 def client_id_of(key: Key) -> str:

@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ApprovalOutcome, OperatorChange } from '@concordat/client';
 import { pendingMessage, type StateClient } from '@concordat/client/internal';
 import { DAY_MS } from '@concordat/protocol';
-import { CliError, EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { cellText, CliError, EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import type { ClientOutcomes } from '@concordat/shared-state';
-import { type Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { finishRemoval } from '../applications/deployed';
 import { type Session } from '../session';
 import { operatorOptions, type OfflineOptions, pendingError, withSwarm } from '../state/connection';
@@ -16,6 +16,8 @@ export interface ApprovalOptions extends OfflineOptions {
   /** The key file of a member that approves in place of an operator. */
   readonly memberKey?: string | undefined;
   readonly expiresIn?: number;
+  /** True to approve a change of the member table even if too few members could vote afterwards. */
+  readonly force?: boolean;
   /** False to return without waiting for the epoch in which a change of the member table takes effect. */
   readonly wait?: boolean;
 }
@@ -43,6 +45,15 @@ export const expiryOption = (command: Command): Command =>
     'how long your approval counts, such as 12h (default: 7d)',
     duration(1_000, 30 * DAY_MS),
   );
+
+/** Creates the `--force` option of the commands that change members. */
+export const forceOption = (): Option =>
+  new Option('--force', 'make the change even if too few members could vote afterwards, which stops the swarm');
+
+/** Prints the members' warning about the quorum after a change, if they have one. */
+export function warnOfQuorum({ warning }: { readonly warning?: string | undefined }, { output }: Session): void {
+  if (warning !== undefined) output.warning(`${cellText(warning)}.`);
+}
 
 /** Adds the connection options, `--operator-key`, `--out` and `--expires-in`. */
 export const approvalOptions = (command: Command): Command => expiryOption(operatorOptions(command));
@@ -110,11 +121,12 @@ export async function settle(swarm: StateClient, outcome: ApprovalOutcome, optio
  * code `pending` while approvals are missing, and `done` after `--out` or if other operators applied the change meanwhile.
  */
 export function approveChange(source: ChangeSource, options: ApprovalOptions, session: Session): Promise<Applied> {
-  const { out, timeoutMs, expiresIn: lifeMs } = options;
+  const { out, timeoutMs, expiresIn: lifeMs, force } = options;
   return withApprover(options, session, async (swarm) => {
     const change = typeof source === 'function' ? await source(swarm) : source;
     if (out !== undefined) return endWithDraft(swarm, change, { ...options, out });
-    const outcome = await swarm.changes.approve(change, { timeoutMs, lifeMs });
+    const outcome = await swarm.changes.approve(change, { timeoutMs, lifeMs, force });
+    warnOfQuorum(outcome, session);
     const rest = leftToFree(change, outcome);
     if (rest !== undefined) await swarm.clients.free(rest.id, { after: rest.after, timeoutMs });
     if (outcome.status === 'applied') await finishAppChange(swarm, change, timeoutMs);

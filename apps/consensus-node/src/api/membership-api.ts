@@ -12,20 +12,23 @@ import {
   parseApprovalsText,
   parseOperation,
   parseSystemRequest,
+  type SystemRequest,
 } from '@concordat/protocol';
 import { VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type ExecutedEnvelope } from '@concordat/gateway';
 import { type Call, checkPermission, invalidFields } from '@concordat/service';
 import { type LogPort, type OrderingPort, type StatusPort } from '../member/member-port';
 import { type ExecutedChange, joinAnswer, notExecuted, refusedChange } from './change-answers';
+import { ChangeChecks } from './change-checks';
 import { type LocalOperator } from './local-operator';
 import { isObserver, registerObserver } from './observers';
 import { checkCapacity, outcomeIn, proposed, WAIT_SLACK_MS } from './proposed';
 import { malformedOperation, unauthorised } from './refusals';
 
-/** The options of a membership request that set what to wait for (the decision or the new epoch), and for how long. */
+/** The options of a membership request that set what to wait for (the decision or the new epoch), for how long, and `force`. */
 type WaitOptions = InputOf<'add_member'>;
 type Pending = Extract<AnswerOf<'add_member'>, { status: 'pending' }>;
+type Reached = (ExecutedChange | Pending) & Pick<Pending, 'warning'>;
 
 /** The operations that change the member table (Spec §7). All methods throw ApiErrors for invalid requests. */
 export class MembershipApi {
@@ -65,7 +68,8 @@ export class MembershipApi {
       const isComplete =
         reached.status === 'effective' || (reached.status === 'accepted' && waitOptions.wait === 'decision');
       if (!isComplete) call.http?.reply.status(202);
-      return reached.status === 'pending' ? reached : toResponse(this.member, reached);
+      const answer = reached.status === 'pending' ? reached : toResponse(this.member, reached);
+      return reached.warning === undefined ? answer : { ...answer, warning: reached.warning };
     };
   }
 
@@ -74,7 +78,7 @@ export class MembershipApi {
    * If the request carries no approvals and the caller may use the local operator key, this member signs the change
    * with that key. In that case the caller may also omit the nonce.
    */
-  private async order(kind: OperationKind, waitOptions: WaitOptions, call: Call): Promise<ExecutedChange | Pending> {
+  private async order(kind: OperationKind, waitOptions: WaitOptions, call: Call): Promise<Reached> {
     const [body, header] = [call.document, call.header(SIGNATURE_HEADER)];
     const approver = call.http && this.operator?.for(call.http.request);
     if (approver === undefined || header !== undefined) {
@@ -102,15 +106,20 @@ export class MembershipApi {
     }
   }
 
-  private async ask({ value, nodeId }: OrderedChange, waitOptions: WaitOptions): Promise<ExecutedChange | Pending> {
+  private async ask(change: OrderedChange, waitOptions: WaitOptions): Promise<Reached> {
     const untilMs = this.member.monotonicMs() + waitOptions.timeout_ms + WAIT_SLACK_MS;
     checkCapacity(this.member, true);
+    const warning = await new ChangeChecks(this.member).admitSystemRequest(change.request, waitOptions.force);
+    return { ...(await this.submit(change, waitOptions, untilMs)), ...(warning !== undefined && { warning }) };
+  }
+
+  private async submit({ value, request }: OrderedChange, waitOptions: WaitOptions, untilMs: number): Promise<Reached> {
     const { proposalId, submission, requestIndex } = await proposed(this.member, {
       ...{ value, category: 'system', priority: 'critical' },
       timeoutMs: waitOptions.timeout_ms,
     });
     const executed = await this.member.proposals.executionOf(submission, untilMs);
-    const pending: Pending = { status: 'pending', proposal_id: proposalId, node_id: nodeId };
+    const pending: Pending = { status: 'pending', proposal_id: proposalId, node_id: request.operation.node_id };
     if (executed === undefined) return pending;
     const change = changeIn(executed, requestIndex);
     if (change === undefined) return pending;
@@ -124,7 +133,7 @@ export class MembershipApi {
 /** An encoded membership change, ready to be ordered. */
 interface OrderedChange {
   readonly value: Uint8Array;
-  readonly nodeId: string;
+  readonly request: SystemRequest;
 }
 
 const NONCE_TRIES = 3;
@@ -162,7 +171,7 @@ function requestOf(
     );
   const request = parseSystemRequest(value);
   if (isRefusal(request)) throw malformedOperation(request.refused);
-  return { value, nodeId: operation.node_id };
+  return { value, request };
 }
 
 /**

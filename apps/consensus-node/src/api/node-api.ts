@@ -22,6 +22,7 @@ import { PartySlots } from '../load/party-slots';
 import { type DiagnosticsPort, type KeysPort, type LogPort, type OrderingPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
+import { ChangeChecks, mayChangeTable } from './change-checks';
 import { checkCapacity, proposed, requestsIn, submitted, WAIT_SLACK_MS } from './proposed';
 import { checkCursor } from './reached';
 import { poolFull, prunedProposal, unauthorised, unknownProposal } from './refusals';
@@ -71,6 +72,7 @@ interface DecodedEnvelope {
 /** Accepts proposals and reports their status. All methods throw ApiErrors for invalid requests. */
 export class NodeApi {
   private readonly unanimity: Unanimity;
+  private readonly checks: ChangeChecks;
   private submittedBytes = 0;
   private readonly largeBytes = new PartySlots(SUBMITTED_BYTES_MAX, 'waiting envelopes');
   /** This is less than the limit, because small envelopes also use up the room for large ones. */
@@ -78,6 +80,7 @@ export class NodeApi {
 
   constructor(private readonly member: OrderingPort & LogPort & KeysPort & DiagnosticsPort) {
     this.unanimity = new Unanimity(member, new BallotsApi(member));
+    this.checks = new ChangeChecks(member);
   }
 
   /**
@@ -135,12 +138,14 @@ export class NodeApi {
     const value = isSystem ? utf8Bytes(JSON.stringify(JSON.parse(utf8Text(input.value.bytes)))) : input.value.bytes;
     if (isSystem) refuseBareSystemRequest(value);
     checkCapacity(this.member, wait);
+    const metadata = input.metadata?.bytes ?? new Uint8Array(0);
+    if (isSystem) await this.checks.admitRequests([{ category: 'system', value, metadata }]);
     const accepted = await proposed(this.member, {
       value,
       category: input.category,
       priority: input.priority,
       proposer: input.proposer_id ?? '',
-      metadata: input.metadata?.bytes ?? new Uint8Array(0),
+      metadata,
       timeoutMs: input.timeout_ms,
     });
     const answer = {
@@ -190,6 +195,7 @@ export class NodeApi {
     decoded: DecodedEnvelope | undefined,
   ): Promise<AnswerOf<'submit_envelope'>> {
     const requests = decoded?.envelope.requests ?? requestsIn(this.member, bytes);
+    if (requests.some(mayChangeTable)) await this.checks.admitRequests(requests);
     const { submission, firstId, lastId } = await submitted(
       this.member,
       { requests, cost: envelopeCost(requests) },

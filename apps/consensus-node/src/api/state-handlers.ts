@@ -3,6 +3,7 @@ import { type Handlers } from '@concordat/service';
 import { type GuardsPort, type OrderingPort, type PeersPort } from '../member/member-port';
 import { appHandlers } from './apps-api';
 import { AttestedApi } from './attested-api';
+import { ChangeChecks } from './change-checks';
 import { ClientViews } from './client-views';
 import { KeepAliveApi } from './keep-alive-api';
 import { type NodeApi } from './node-api';
@@ -29,6 +30,7 @@ export function stateHandlers(
   const reads = new ReadsApi(member);
   const keepAlives = new KeepAliveApi(member);
   const tickets = new TicketsApi(member, state);
+  const checks = new ChangeChecks(member);
   const clients = new ClientViews(member);
   return {
     ...orderingHandlers(member),
@@ -69,6 +71,7 @@ export function stateHandlers(
     list_halts: (_, call) => readLocally(member, readerOf(call), 'list_halts'),
 
     list_changes: (question) => views.pendingChanges(question),
+    check_change: (question) => checks.preview(question),
 
     list_clients: (question) => clients.list(question),
     get_clients: (question) => clients.get(question),

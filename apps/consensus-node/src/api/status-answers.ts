@@ -72,6 +72,7 @@ export function healthAnswer(member: LogPort & DiagnosticsPort): AnswerOf<'get_h
     total_decisions: state.totalDecided,
     consensus_history_size: member.decisions.statistics.requests.decided,
     protocol: PROTOCOL_VERSION,
+    public_keys: member.publicKeys().map((key) => toBase64Url(key)),
     not_voting_because: member.halt?.message ?? whyIdle(committee, ownView(swarm, nodeId)) ?? null,
     clock: member.clock(),
     time: member.now(),

@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs';
 import { KeyFileError, readKeyFile, type StoredKey } from '@concordat/crypto';
-import { type Committee, equalBytes, type NodeId } from '@concordat/protocol';
-import { type KeyLocation } from './voting-state';
+import { type Committee, equalBytes, type NodeId, unlessThrown } from '@concordat/protocol';
+import { type VotingState } from './voting-state';
+
+type KeyBinding = Pick<VotingState, 'adopt' | 'checkAdoptable'>;
 
 /**
  * A member's current signing key, and the key that replaces it in a key rotation. The file of the next key may be
@@ -9,7 +11,7 @@ import { type KeyLocation } from './voting-state';
  */
 export class MemberKeys {
   private next: StoredKey | undefined;
-  private adopt: ((keyFile: KeyLocation) => void) | undefined;
+  private binding: KeyBinding | undefined;
 
   constructor(
     readonly nodeId: NodeId,
@@ -19,12 +21,12 @@ export class MemberKeys {
   ) {}
 
   /**
-   * Registers `adopt`, which binds the next signing key to the data directory before that key signs anything. Then
+   * Registers `binding`, which binds the next signing key to the data directory before that key signs anything. Then
    * reads the next key, if its file exists. Throws the errors of `adopt`, or a KeyFileError if the file does not
    * contain a valid key for this swarm.
    */
-  useWith(adopt: (keyFile: KeyLocation) => void): void {
-    this.adopt = adopt;
+  useWith(binding: KeyBinding): void {
+    this.binding = binding;
     this.look();
   }
 
@@ -37,6 +39,19 @@ export class MemberKeys {
     const isNamed = (key: StoredKey | undefined): key is StoredKey =>
       key !== undefined && named !== undefined && equalBytes(key.publicKey, named);
     return [this.key, this.next].find(isNamed);
+  }
+
+  /**
+   * Returns the keys with which this member could vote. It does not bind a next key that has appeared, so an operator can
+   * still replace a wrong file.
+   */
+  publicKeys(): readonly Uint8Array[] {
+    const usable = (): StoredKey | undefined => {
+      const found = this.readNext();
+      if (found !== undefined) this.binding?.checkAdoptable(found.file);
+      return found?.next;
+    };
+    return [this.key, this.next ?? unlessThrown(usable)].flatMap((key) => (key === undefined ? [] : [key.publicKey]));
   }
 
   /**
@@ -56,8 +71,15 @@ export class MemberKeys {
    * `adopt` if the key cannot be bound to the data directory.
    */
   look(): void {
-    const { adopt, key, nextKeyFile: file } = this;
-    if (this.next !== undefined || file === undefined || adopt === undefined || !existsSync(file)) return;
+    const found = this.readNext();
+    if (found === undefined) return;
+    this.binding?.adopt({ publicKey: found.next.publicKey, file: found.file });
+    this.next = found.next;
+  }
+
+  private readNext(): { readonly next: StoredKey; readonly file: string } | undefined {
+    const { binding, key, nextKeyFile: file } = this;
+    if (this.next !== undefined || file === undefined || binding === undefined || !existsSync(file)) return undefined;
     const next = readKeyFile(file);
     if (next.scheme !== key.scheme)
       throw new KeyFileError(
@@ -66,8 +88,6 @@ export class MemberKeys {
         `is a key for the signature scheme ${next.scheme}, but the member's current key is for ${key.scheme}`,
       );
     // There is nothing to adopt if the rotation is complete and the file of the next key just contains the current key.
-    if (equalBytes(next.publicKey, key.publicKey)) return;
-    adopt({ publicKey: next.publicKey, file });
-    this.next = next;
+    return equalBytes(next.publicKey, key.publicKey) ? undefined : { next, file };
   }
 }

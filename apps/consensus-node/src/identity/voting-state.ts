@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { replaceFile } from '@concordat/files';
 import { type Digest, toBase64Url } from '@concordat/protocol';
 import { GROUP_HEADER_BYTES } from '@concordat/records';
@@ -195,6 +195,11 @@ export class VotingState {
       }
     }
     if (failures.length > 0) throw failures[0];
+  }
+
+  /** Throws if `adopt` would fail for the key in this file. Changes nothing. */
+  checkAdoptable(file: string): void {
+    if (readCopy(file, this.own.node_id, this.dataDir, this.own) === undefined) accessSync(dirname(file), constants.W_OK);
   }
 
   /**

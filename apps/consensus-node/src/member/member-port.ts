@@ -33,6 +33,7 @@ import { type LiveEvents } from '../events/live-events';
 import { type MemberDisk } from '../disk/member-disk';
 import { type TicketForecast } from '@concordat/shared-state';
 import { type MemoryBounds } from './memory-budget';
+import { type NodeSurvey } from '../peers/node-survey';
 import { type AskOrchestrator } from '../requests/ask-orchestrator';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
@@ -123,6 +124,17 @@ export interface StatusPort extends MembershipPort, TimePort {
   readonly halt?: ExecutionHalt | undefined;
 }
 
+/** The member's signing keys. */
+export interface KeyringPort {
+  /** Returns the keys with which this process could vote: its own, and the next one if that is usable. */
+  publicKeys(): readonly Uint8Array[];
+}
+
+/** The processes of the other nodes. */
+export interface SurveyPort {
+  readonly survey: Pick<NodeSurvey, 'reportsOf'>;
+}
+
 /** The limits on callers' work. */
 export interface LoadPort {
   /** Limits and shares the work that callers cause. */
@@ -139,7 +151,7 @@ export interface SharedStatePort extends MembershipPort, TimePort {
 }
 
 /** Everything that a handler needs to admit a request, submit it, and wait for its result. */
-export interface OrderingPort extends StatusPort, LoadPort, SharedStatePort {
+export interface OrderingPort extends StatusPort, SurveyPort, LoadPort, SharedStatePort {
   readonly gateway: Pick<Gateway, 'propose' | 'submit'>;
   readonly proposals: Pick<Proposals, 'executionOf' | 'onEnded' | 'hasRoomForWaiter' | 'estimatedMs'>;
   /** Resolves with true once the member is in this epoch or a later one, or with false if `untilMs` passes first. */
@@ -210,7 +222,7 @@ export interface GuardsPort {
 }
 
 /** The details with which the member explains its health, and the delay of a request. */
-export interface DiagnosticsPort extends StatusPort {
+export interface DiagnosticsPort extends StatusPort, KeyringPort {
   /** Returns the conditions that an operator must correct. */
   readonly problems: () => readonly Problem[];
   readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;

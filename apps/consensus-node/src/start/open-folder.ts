@@ -72,7 +72,7 @@ export async function openFolder(
   for (const repair of folder.repairs) logger.error({ repair }, 'the data directory was damaged and has been repaired');
   try {
     voting.bind();
-    keys.useWith((keyLocation) => voting.adopt(keyLocation));
+    keys.useWith(voting);
   } catch (error) {
     await folder.close();
     throw error;

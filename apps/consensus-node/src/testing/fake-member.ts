@@ -18,6 +18,8 @@ import {
   millis,
   nodeId,
   proposalId,
+  PROTOCOL_VERSION,
+  toBase64Url,
   type Rejection,
   type Request,
   sequence,
@@ -38,6 +40,7 @@ import { MemberLoad } from '../load/member-load';
 import { checkDiskOf } from '../member/build-disk';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
+import { NodeSurvey } from '../peers/node-survey';
 import { askOrchestrator } from '../requests/ask-orchestrator';
 import { EpochConfirmations } from '../state/epoch-confirmations';
 import { FakeReaders } from './fake-readers';
@@ -293,6 +296,21 @@ export class FakeMember implements MemberPort {
   readonly confirmations: EpochConfirmations = new EpochConfirmations(this, (node, nonce) =>
     this.sharing.confirm(node, nonce),
   );
+
+  /** For each node, the fields in which its health differs from that of a running member. */
+  healthOf: Readonly<Record<string, object>> = {};
+  readonly survey: NodeSurvey = new NodeSurvey(this, (node) => {
+    const listed = table.members.find((member, index) => member.nodeId === node && this.reachable.includes(index));
+    if (listed === undefined && !(node in this.healthOf))
+      return Promise.reject(new BusRequestError('no_responders', node));
+    const keys = listed === undefined ? [] : [toBase64Url(listed.publicKey)];
+    const usual = { status: 'healthy', swarm_id: this.swarmId, protocol: PROTOCOL_VERSION, public_keys: keys };
+    return Promise.resolve(JSON.parse(JSON.stringify({ ...usual, ...this.healthOf[node] })));
+  });
+
+  publicKeys(): readonly Uint8Array[] {
+    return MEMBER_KEYS.slice(1, 2).map(({ publicKey }) => publicKey);
+  }
 
   get shared(): FakeSharing['member'] {
     return this.sharing.member;

@@ -25,6 +25,7 @@ import { processMemory } from '../member/memory-budget';
 import { createRelay } from '../member/network-port';
 import { QuotaWatch } from '../member/quota-watch';
 import { sampleMetrics } from '../member/sample-metrics';
+import { askHealth, NodeSurvey } from '../peers/node-survey';
 import { askOrchestrator } from '../requests/ask-orchestrator';
 import { askValidator } from '../requests/ask-validator';
 import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';
@@ -68,6 +69,7 @@ export class ConsensusMember implements MemberPort {
   readonly askOrchestrator: MemberPort['askOrchestrator'];
   readonly memory = processMemory();
   readonly confirmations: EpochConfirmations;
+  readonly survey: NodeSurvey;
   readonly disk: MemberDisk;
   readonly quotas: QuotaWatch;
   willStop = false;
@@ -123,6 +125,7 @@ export class ConsensusMember implements MemberPort {
 
     // These components use the member as a whole.
     this.confirmations = new EpochConfirmations(this, askToConfirm(network.peerBus, swarm));
+    this.survey = new NodeSurvey(this, askHealth(bus, swarm));
     this.clientSweeper = buildSweeper(this, requests.order, (time) => host.runtime.replica.expiredClients(time));
     this.disk = buildDisk(this, options, requests.order, () => host.retained());
     this.quotas = new QuotaWatch(this, logger);
@@ -204,6 +207,10 @@ export class ConsensusMember implements MemberPort {
 
   state(): ReplicaState {
     return this.host.runtime.replica.state();
+  }
+
+  publicKeys(): readonly Uint8Array[] {
+    return this.options.identity.keys.publicKeys();
   }
 
   evidence(): readonly Evidence[] {

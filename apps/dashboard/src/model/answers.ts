@@ -17,6 +17,7 @@ export type AskedTicket = TicketsAnswer['asked']['tickets'][number];
 export type Ticket = TicketsAnswer['unsure']['tickets'][number];
 export type Budget = TicketsAnswer['budgets'][number];
 export type Halt = TicketsAnswer['halts'][number];
+export type ChangeCheck = AnswerOf<'check_change'>;
 export type ChangesAnswer = AnswerOf<'get_page_changes'>;
 export type PendingChange = ChangesAnswer['changes'][number];
 export type WhyAnswer = AnswerOf<'explain_proposal'>;

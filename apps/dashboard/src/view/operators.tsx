@@ -2,7 +2,7 @@ import { clientIdsIn, type ClientNames } from '@concordat/shared-state/display-n
 import { useState } from 'preact/hooks';
 import { ask } from '../feed/requests';
 import { usePolled } from '../feed/use-polled';
-import type { ChangesAnswer, PendingChange } from '../model/answers';
+import type { ChangeCheck, ChangesAnswer, PendingChange } from '../model/answers';
 import { changeTitle, missingText, thresholdText } from '../model/change-text';
 import { argumentsText } from '../model/shown-action';
 import { ownerText, visible } from '../model/state-text';
@@ -21,12 +21,25 @@ function askChanges(position: Position): Promise<ChangesAnswer> {
   return ask('get_page_changes', after === undefined ? {} : { after });
 }
 
+function QuorumWarning({ id, check: { warning, loses_quorum: losesQuorum } }: { readonly id: string; readonly check: ChangeCheck }) {
+  if (warning === null) return null;
+  if (!losesQuorum) return <p class="hint">Warning: {visible(warning)}.</p>;
+  return (
+    <p class="refusal" role="alert">
+      Approvals are refused now, because {visible(warning)}. To approve it anyway, run{' '}
+      <code class="whole">concordat operator change approve {visible(id)} --force</code>
+    </p>
+  );
+}
+
 function ChangeItem({
   pending,
+  check,
   names,
   now,
 }: {
   readonly pending: PendingChange;
+  readonly check: ChangeCheck | undefined;
   readonly names: ClientNames;
   readonly now: number;
 }) {
@@ -69,6 +82,7 @@ function ChangeItem({
           <Whole text={missingText(pending)} />
         </Fact>
       </dl>
+      {check && <QuorumWarning id={id} check={check} />}
     </li>
   );
 }
@@ -80,7 +94,7 @@ interface PendingProps {
   readonly now: number;
 }
 
-function Pending({ answer: { changes, more, names = {} }, place, onPlace, now }: PendingProps) {
+function Pending({ answer: { changes, more, names = {}, checks = {} }, place, onPlace, now }: PendingProps) {
   const last = changes.at(-1);
   return (
     <section class="card" aria-label="Pending changes">
@@ -90,7 +104,7 @@ function Pending({ answer: { changes, more, names = {} }, place, onPlace, now }:
       ) : (
         <ul>
           {changes.map((pending) => (
-            <ChangeItem key={pending.id} {...{ pending, names, now }} />
+            <ChangeItem key={pending.id} check={checks[pending.id]} {...{ pending, names, now }} />
           ))}
         </ul>
       )}

@@ -86,7 +86,12 @@ class ChangeApproval(ChangeDraft):
     signature: str
 
 
-class PendingOutcome(ChangeProgress):
+class _Warned(TypedDict, total=False):
+    # Set if the swarm tolerates no further failure after the change, or if a forced change loses the quorum.
+    warning: str
+
+
+class PendingOutcome(ChangeProgress, _Warned):
     """The change needs more approvals. `last_applied` is set if it repeats a change that was applied before."""
 
     status: Literal["pending"]
@@ -94,7 +99,7 @@ class PendingOutcome(ChangeProgress):
     last_applied: AppliedChange | None
 
 
-class AppliedOutcome(TypedDict):
+class AppliedOutcome(_Warned):
     """The change was applied. For a change of the member table, `result` has `effective_epoch` and `first_sequence`."""
 
     status: Literal["applied"]

@@ -15,6 +15,7 @@ from ..state.session import POLL_SECONDS, Session
 from ..state.signed import SMALLEST_READ
 from .answers import AppliedOutcome, ChangeApproval, ChangeDraft, ChangeList, FoundChange, PendingOutcome, WatchedChange
 from .approvals import LIFE_SECONDS, LIFE_SECONDS_MAX, checked_outcome, draft_of, sign_approval, sign_withdrawal
+from .quorum_check import is_table_change
 
 # An id that no change has. Reading it returns only the current revision.
 NO_CHANGE = "0" * 64
@@ -52,16 +53,17 @@ class Changes:
         return cast(FoundChange, self._run("get_change", {"id": change_id}, timeout))
 
     def approve(
-        self, change: Json, *, life: float = LIFE_SECONDS, timeout: float = TIMEOUT_SECONDS
+        self, change: Json, *, life: float = LIFE_SECONDS, force: bool = False, timeout: float = TIMEOUT_SECONDS
     ) -> PendingOutcome | AppliedOutcome:
         """Approves a change with the client's key, which must belong to an operator or a member.
 
         The approval counts for `life` seconds: 7 days by default, and at most 30 days. Raises StateError if the
-        approval is invalid or the change fails.
+        approval is invalid or the change fails. Its code is WOULD_LOSE_QUORUM if too few members could vote after the
+        change, unless `force` is set. The outcome has a `warning` if no further failure is tolerated.
         """
         genesis, key = self._session().identity
         draft = self.prepare(change, life=life, timeout=timeout)
-        return self.submit(sign_approval(genesis, draft, key), timeout=timeout)
+        return self.submit(sign_approval(genesis, draft, key), force=force, timeout=timeout)
 
     def prepare(self, change: Json, *, life: float = LIFE_SECONDS, timeout: float = TIMEOUT_SECONDS) -> ChangeDraft:
         """Returns what a key that stays offline must sign, with `sign_approval`, to approve a change."""
@@ -72,9 +74,18 @@ class Changes:
         revision = self.get(NO_CHANGE, timeout=timeout)["revision"]
         return draft_of(plain, revision, self._session().swarm_time(), life)
 
-    def submit(self, approval: ChangeApproval, *, timeout: float = TIMEOUT_SECONDS) -> PendingOutcome | AppliedOutcome:
-        """Submits an approval that any operator or member has signed. Repeating the call is safe."""
-        return checked_outcome(self._run("approve_change", approval, timeout))
+    def submit(
+        self, approval: ChangeApproval, *, force: bool = False, timeout: float = TIMEOUT_SECONDS
+    ) -> PendingOutcome | AppliedOutcome:
+        """Submits an approval that any operator or member has signed, and checks it like `approve`. Safe to repeat."""
+        self._check_protocol(timeout)
+        session, request = self._session(), request_of("approve_change", **approval)
+        change = request.get("change")
+        warning = session.check_quorum(cast(Json, change), force, timeout) if is_table_change(change) else None
+        outcome = checked_outcome(session.run(request, timeout))
+        if warning is not None:
+            outcome["warning"] = warning
+        return outcome
 
     def withdraw(self, change_id: str, *, timeout: float = TIMEOUT_SECONDS) -> bool:
         """Cancels all approvals of a change that the client's key has signed. Returns whether one was counted."""

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
 
 from ..answers import Json
+from ..changes.quorum_check import majority_verdict
 from ..ed25519 import Key
 from ..epochs import Epoch, swarm_id_of
 from ..errors import FalseProof, SwarmError, VerificationError, must
@@ -158,6 +159,19 @@ class Session:
             needed = FIRST_PROTOCOL[feature]
             message = f"{subject} require protocol {needed}, but this swarm uses protocol {self.protocol}"
             raise refusal("CHANGE_REFUSED", f"{message}: see `concordat member upgrade`")
+
+    def check_quorum(self, change: Json, force: bool, timeout: float) -> str | None:
+        """Returns the members' warning about a change. Without `force`, raises if the change loses the quorum."""
+        check_seconds("timeout", timeout)
+        try:
+            loses_quorum, warning = majority_verdict(self._members, change, timeout)
+        except SwarmError:
+            if force:
+                return None
+            raise
+        if loses_quorum and not force:
+            raise refusal("WOULD_LOSE_QUORUM", f"{warning}: correct that first, or override this check with force=True")
+        return warning
 
     def read_any(self, name: str, fields: Json, at_least: int, timeout: float) -> Any:
         """Reads from one member, without verifying the response."""

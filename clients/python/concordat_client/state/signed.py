@@ -11,6 +11,7 @@ from typing import Any
 from ..answers import Json
 from ..batching import OVERHEAD_BYTES
 from ..changes.approvals import approve_request
+from ..changes.quorum_check import CHECKED_METADATA, is_table_change
 from ..deadlines import renewed_deadline
 from ..delegation import delegation
 from ..ed25519 import Key
@@ -62,6 +63,7 @@ class _Call:
         self.request, self.key = request, key
         self.is_read, self.priority = op in READS, "high" if op == "renew" else "normal"
         self.data, self.lifetime = data, lifetime
+        self.metadata = CHECKED_METADATA if op == "approve_change" and is_table_change(request.get("change")) else b""
         self.may_be_accepted = False
         self.is_renewed = False
         self.created_at = now()
@@ -193,7 +195,7 @@ class SignedRequests:
         self._sign(call, int((time.time() + call.lifetime) * 1000))
 
     def _sign(self, call: _Call, expires_at_ms: int) -> None:
-        request = create_state_request(call.data, expires_at_ms, call.priority)
+        request = create_state_request(call.data, expires_at_ms, call.priority, call.metadata)
         call.expires_at_ms = expires_at_ms
         call.envelope = sign_envelope(call.key, self._swarm_id, call.nonce, [request])
 

@@ -363,6 +363,7 @@ export {
   joinProofBytes,
   operationBytes,
   parseSystemRequest,
+  type SystemRequest,
   provenKey,
   type Approval,
 } from './system/system-request';

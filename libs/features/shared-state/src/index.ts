@@ -102,6 +102,7 @@ export {
   type ChangeProgress,
   type ChangeSigner,
   type ChangeWithdrawal,
+  isTableChange,
   type OperatorChange,
   type PendingChange,
   type PlainOperation,

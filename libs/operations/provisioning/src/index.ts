@@ -28,7 +28,7 @@ export { memberAddressOf } from './party/party-context';
 export { announceServices, changeParty, withParty } from './party/running-party';
 export { foundParty, type FoundingTerms } from './party/found-party';
 export { initParty, renewParty } from './party/init-party';
-export { checkQuorum, partyChange, tableAfter, type PartyChange } from './party/party-change';
+export { partyChange, tableAfter, type PartyChange } from './party/party-change';
 export { addressOf, PartyFolder } from './party/party-folder';
 export { partyServices } from './party/party-services';
 export { distrustParty, trustParties } from './party/peers';

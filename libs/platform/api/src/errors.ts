@@ -78,6 +78,7 @@ export const ERRORS = {
   BALLOT_NOT_TALLIED: [409, 'The ballot has no result yet.'],
   BALLOT_REFUSED: [409, 'The request violates the rules of the ballot.'],
   CHANGE_REFUSED: [409, 'The change violates the membership rules, or resumes a halt that does not exist.'],
+  WOULD_LOSE_QUORUM: [409, 'Too few members could vote after this change. The option `force` overrides the check.'],
   NO_READ_QUORUM: [409, 'No quorum returned equal results for unordered reads. Send them to `submit_state_reads`.'],
   NO_RENEWAL_QUORUM: [409, 'No quorum acknowledged a keep-alive. Send `renew` to `submit_state`.'],
   CONFLICT: [

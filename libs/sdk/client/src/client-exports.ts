@@ -82,7 +82,7 @@ export type {
   PendingChange,
 } from '@concordat/shared-state';
 export type { ApprovalOutcome } from './changes/approvals';
-export type { ApprovalOptions, ChangeList, SwarmChanges, WatchedChange } from './changes/swarm-changes';
+export type { ApprovalOptions, ChangeList, ForceOptions, SwarmChanges, WatchedChange } from './changes/swarm-changes';
 export type { AccessRules, AdmittedClient, ClientRole, Freed, Quota, QuotaReport } from '@concordat/shared-state';
 export { admissionBytes, POOL } from '@concordat/shared-state';
 export type { NewClientKey, SwarmClients } from './clients/swarm-clients';

@@ -12,6 +12,7 @@ export { quickFetch } from './swarm/links/local-fetch';
 export { stateErrorOf } from './state/state-error';
 export { Turns } from './tickets/turns';
 export { createStateClient, type StateClient } from './swarm/state-client';
+export { majorityVerdict } from './changes/quorum-verdict';
 export { pendingMessage } from './changes/approvals';
 export { type OperatorEnvelope, OperatorEnvelopes, UNWATCHED_OPERATIONS } from './decisions/operator-envelopes';
 export { provenEpochs } from './epochs/epoch-chain';

@@ -22,6 +22,7 @@ import {
 import { CliError, usageError } from './errors';
 import { readGenesisFile } from './genesis-file';
 import { type ChangeState, type HttpApi } from './http-api';
+import { sendChecked } from './checked-change';
 import { OPERATOR_KEY, readMemberKey } from './member-keys';
 
 /** The keys that sign a change of the member table, and how long to wait for the change. */
@@ -36,6 +37,8 @@ export interface ChangeSettings {
   readonly wait: boolean;
   readonly timeoutMs: number;
   readonly nonceAbove?: number;
+  /** True to make the change even if too few members could vote afterwards. */
+  readonly force?: boolean;
 }
 
 /** A change of the member table, and what its caller does on each of the two ways to submit it. */
@@ -93,6 +96,8 @@ export class ChangeRequester {
   constructor(
     readonly api: HttpApi,
     readonly settings: ChangeSettings,
+    /** Returns the members that check a change before it is sent. */
+    private readonly members = (): readonly HttpApi[] => [api],
   ) {
     this.genesis = readGenesisFile(settings.genesis);
     this.swarmId = swarmId(nativeHash, this.genesis);
@@ -148,7 +153,7 @@ export class ChangeRequester {
   }
 
   private changeWith(requested: RequestedChange, nonce: number): Promise<ChangeState> {
-    const { wait, timeoutMs } = this.settings;
+    const { wait, timeoutMs, force = false } = this.settings;
     const keys = this.keys();
     const operation = parseOperation({ ...requested, nonce });
     if (isRefusal(operation)) throw usageError(`${operation.refused.replace(/^operation\./, '')}.`);
@@ -162,7 +167,9 @@ export class ChangeRequester {
       wait: wait ? 'epoch' : 'decision',
       timeout_ms: timeoutMs,
     } as const;
-    return this.api.call(CHANGE_CALLS[operation.kind], request, { headers });
+    return sendChecked({ change: requested, force, first: this.api, members: this.members() }, (api, forced) =>
+      api.call(CHANGE_CALLS[operation.kind], { ...request, ...forced }, { headers }),
+    );
   }
 
   private keys(): StoredKey[] {

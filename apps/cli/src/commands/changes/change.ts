@@ -7,6 +7,7 @@ import { printCode } from '../../applications/code-text';
 import {
   approvalOptions,
   approveChange,
+  forceOption,
   printApplied,
   withApprover,
   type ApprovalOptions,
@@ -60,6 +61,7 @@ export function registerChange(program: Command, session: Session): void {
   approvalOptions(memberKeyOption(change.command('approve')))
     .description('Approve a pending change. Exits with 6 while more approvals are needed.')
     .argument('<id>', 'id of the change', fullId)
+    .addOption(forceOption())
     .action(session.action((id: string, options: ApprovalOptions) => approve(id, options, session)));
   operatorOptions(memberKeyOption(change.command('withdraw')))
     .description('Withdraw your approval of a change. This also cancels signed files of that change.')

@@ -25,7 +25,7 @@ import { Option, type Command } from 'commander';
 import { rollbackIn } from '../../applications/app-text';
 import { printCode } from '../../applications/code-text';
 import { time } from '../../arguments/time';
-import { finishAppChange, leftToFree, printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
+import { finishAppChange, forceOption, leftToFree, printApplied, settle, warnOfQuorum, type ApprovalOptions } from '../../changes/approve-change';
 import { codeFields, printCodeOf } from '../../changes/change-code';
 import {
   readChangeFile,
@@ -44,6 +44,8 @@ import { operatorKeyOption, stateOptions, type StateOptions, withRead, withSwarm
 interface SignOptions extends Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 'memberKey'> {
   readonly logTime?: number;
 }
+
+type SubmitOptions = StateOptions & Pick<ApprovalOptions, 'force'>;
 
 /** The options of `concordat operator change show`. */
 export interface ShowOptions extends StateOptions {
@@ -74,7 +76,8 @@ export function registerOffline(change: Command, session: Session): void {
       "Submit the signatures in a change file. Needs no operator's key. Exits with 6 while more approvals are needed.",
     )
     .argument('<file>', 'the signed change file')
-    .action(session.action((file: string, options: StateOptions) => submit(file, options, session)));
+    .addOption(forceOption())
+    .action(session.action((file: string, options: SubmitOptions) => submit(file, options, session)));
 }
 
 const idOf = (swarm: SwarmIdentity, request: UnsignedRequest): string =>
@@ -153,14 +156,14 @@ function sign(file: string, options: SignOptions, session: Session): Promise<Exi
 async function submitAll(
   swarm: StateClient,
   approvals: readonly ChangeApproval[],
-  timeoutMs: number,
+  { timeoutMs, force }: SubmitOptions,
   session: Session,
 ): Promise<ApprovalOutcome> {
   let outcome: ApprovalOutcome | undefined;
   let failure: unknown;
   for (const approval of approvals) {
     try {
-      outcome = await swarm.changes.submit(approval, { timeoutMs });
+      outcome = await swarm.changes.submit(approval, { timeoutMs, force });
       if (outcome.status === 'applied') break;
     } catch (thrown) {
       const isOfOneKey = thrown instanceof StateError && ['STALE_APPROVAL', 'NOT_PERMITTED'].includes(thrown.code);
@@ -176,7 +179,7 @@ async function submitAll(
   return outcome;
 }
 
-function submit(file: string, options: StateOptions, session: Session): Promise<ExitCode> {
+function submit(file: string, options: SubmitOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
   const { request, signatures } = readChangeFile(file, swarmOf(options.genesis));
   if (signatures.length === 0)
@@ -191,9 +194,10 @@ function submit(file: string, options: StateOptions, session: Session): Promise<
     const outcome = await submitAll(
       swarm,
       signatures.map((each) => ({ ...request, ...each })),
-      timeoutMs,
+      options,
       session,
     );
+    warnOfQuorum(outcome, session);
     const rest = leftToFree(request.change, outcome);
     if (rest !== undefined)
       throw new CliError(

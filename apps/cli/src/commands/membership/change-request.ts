@@ -1,8 +1,8 @@
 import {
+  ChangeRequester,
   EXIT,
   renderFields,
   usageError,
-  type ChangeRequester,
   type ChangeSettings,
   type ChangeState,
   type ExitCode,
@@ -12,7 +12,8 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { integer, repeated } from '../../arguments/options';
 import { timeoutOption } from '../../arguments/renamed-option';
-import { approveChange, expiryOption, printApplied } from '../../changes/approve-change';
+import { approveChange, expiryOption, forceOption, printApplied, warnOfQuorum } from '../../changes/approve-change';
+import { apiOf, memberApisOf } from '../../member-api';
 import { offlineOption, operatorKeyOption } from '../../state/connection';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 
@@ -30,6 +31,7 @@ export const changeRequestOptions = (command: Command): Command =>
       repeated,
       [],
     )
+    .addOption(forceOption())
     .addOption(genesisOption())
     .option('--no-wait', 'return when the change is decided, without waiting for its epoch to begin')
     .addOption(timeoutOption('maximum time to wait', 1_000, 60_000, TIMEOUT_MS))
@@ -39,6 +41,10 @@ export const changeRequestOptions = (command: Command): Command =>
       integer(0, Number.MAX_SAFE_INTEGER - 1),
     )
     .addOption(serverOption());
+
+/** Returns a requester for the selected member. Unless the user has named that member, the others check the change too. */
+export const requesterOf = (options: ChangeRequestOptions, session: Session): ChangeRequester =>
+  new ChangeRequester(apiOf(options, session), options, () => memberApisOf(options, session));
 
 /** Parses a number option without checking its range, because members clamp or validate the value. */
 export function number(text: string): number {
@@ -76,9 +82,11 @@ export async function requestChange(
 }
 
 /** Waits for a system request, prints its result, and returns the exit code. */
-export async function printRequest(sent: Promise<ChangeState>, wait: boolean, { output }: Session): Promise<ExitCode> {
+export async function printRequest(sent: Promise<ChangeState>, wait: boolean, session: Session): Promise<ExitCode> {
+  const { output } = session;
   const progress = output.progress(wait ? 'waiting for the change to take effect' : 'waiting for the decision');
   const state = await sent.finally(() => progress.stop());
+  warnOfQuorum(state, session);
   output.result(state, () => describeChange(state));
   return state.status === 'effective' || (!wait && state.status === 'accepted') ? EXIT.done : EXIT.no;
 }

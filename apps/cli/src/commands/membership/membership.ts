@@ -1,6 +1,6 @@
 import { toBase64Url } from '@concordat/protocol';
 import {
-  ChangeRequester,
+  type ChangeRequester,
   proveMemberKey,
   readGenesisFile,
   readMemberKey,
@@ -12,10 +12,9 @@ import { type Command } from 'commander';
 import { repeated } from '../../arguments/options';
 import { NODE_ID_OPTION, F_OPTION } from '../../arguments/member-options';
 import { warnOfDepartingClients } from '../../changes/departing-clients';
-import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { newestProof, proofIn } from '../audit/evidence';
-import { changeRequestOptions, number, requestChange, type ChangeRequestOptions } from './change-request';
+import { changeRequestOptions, number, requestChange, requesterOf, type ChangeRequestOptions } from './change-request';
 import { readKeyProof } from './prove-key';
 
 /** The options of all membership commands. Each command uses only some of them. */
@@ -53,7 +52,7 @@ export function registerMembership(program: Command, session: Session): void {
     run: (options: ChangeOptions, asking: ChangeRequester, isPending: boolean) => Promise<RequestedChange>,
   ) =>
     session.action(async (options: ChangeOptions) => {
-      const asking = new ChangeRequester(apiOf(options, session), options);
+      const asking = requesterOf(options, session);
       return requestChange(asking, (isPending) => run(options, asking, isPending), options, session);
     });
 

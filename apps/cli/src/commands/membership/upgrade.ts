@@ -1,10 +1,9 @@
 import { DAY_MS, FIRST_PROTOCOL, supports } from '@concordat/protocol';
 import { RECORD_BYTES, REMEMBER_MS } from '@concordat/shared-state';
-import { ChangeRequester, CliError, EXIT } from '@concordat/tooling';
+import { CliError, EXIT } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { changeRequestOptions, requestChange, type ChangeRequestOptions } from './change-request';
+import { changeRequestOptions, requestChange, requesterOf, type ChangeRequestOptions } from './change-request';
 import { roundedSizeText } from '../../arguments/size';
-import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 
 const REMEMBER_DAYS = REMEMBER_MS / DAY_MS;
@@ -24,7 +23,7 @@ export function registerUpgrade(program: Command, session: Session): void {
       .description('Record in the swarm that the contacted member now runs a release that supports a newer protocol.'),
   ).action(
     session.action(async (options: ChangeRequestOptions) => {
-      const asking = new ChangeRequester(apiOf(options, session), options);
+      const asking = requesterOf(options, session);
       const [{ node_id: node, protocol }, { node_statuses: members }] = await Promise.all([
         asking.api.call('get_health'),
         asking.api.call('get_cluster_status'),

@@ -1,19 +1,17 @@
 import { existsSync } from 'node:fs';
 import { namedOperators, OPERATORS_MAX } from '@concordat/protocol';
-import { checkQuorum, type PartyChange, partyChange, PartyFolder, tableAfter } from '@concordat/provisioning';
+import { type PartyChange, partyChange, PartyFolder, tableAfter } from '@concordat/provisioning';
 import { type ExitCode, fetchEpochs } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { F_OPTION } from '../../arguments/member-options';
-import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
+import { type ApprovalOptions, approvalOptions, approveChange, forceOption, printApplied } from '../../changes/approve-change';
 import { warnOfDepartingClients } from '../../changes/departing-clients';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { dirOption, type DirOptions } from './dir-option';
 
-interface ChangeOptions extends ApprovalOptions, DirOptions, PartyChange {
-  readonly force?: boolean;
-}
+type ChangeOptions = ApprovalOptions & DirOptions & PartyChange;
 
 /** Registers `concordat party replace`, `add` and `remove`, each of which approves one change of the member table. */
 export function registerChanges(party: Command, session: Session): void {
@@ -26,7 +24,7 @@ export function registerChanges(party: Command, session: Session): void {
         'number of parties that must approve later changes',
         integer(1, OPERATORS_MAX),
       )
-      .option('--force', 'approve even if the healthy members would not be a quorum afterwards')
+      .addOption(forceOption())
       .addOption(dirOption());
 
   command('replace', "Exchange one party's member, operator key and guards for those of a new party, in one step.")
@@ -54,14 +52,8 @@ async function approve(options: ChangeOptions, session: Session): Promise<ExitCo
   const api = apiOf(options, session);
   const { table } = (await fetchEpochs(api, genesis)).newest;
   const change = partyChange(folder, table, options);
-  const changed = tableAfter(table, change);
-  if (options.force !== true) {
-    const { node_statuses: nodes } = await api.call('get_cluster_status');
-    checkQuorum(
-      changed,
-      nodes.filter(({ state }) => state === 'healthy').map(({ node_id }) => node_id),
-    );
-  }
+  // This throws if the membership rules forbid the change.
+  tableAfter(table, change);
   const { removed } = options;
   if (removed !== undefined && !namedOperators(table).some(({ name }) => name === removed))
     session.output.warning(

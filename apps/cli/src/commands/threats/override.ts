@@ -3,7 +3,7 @@ import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote, type Operator
 import { toBase64Url } from '@concordat/protocol';
 import { EXIT, type ExitCode, CliError, type RequestedChange } from '@concordat/tooling';
 import { Argument, type Command, type Option } from 'commander';
-import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
+import { type ApprovalOptions, approvalOptions, approveChange, forceOption, printApplied } from '../../changes/approve-change';
 import { PartOption } from '../../discovery/parts';
 import { NODE_ID_OPTION } from '../../arguments/member-options';
 import { needsSeveralOperators } from '../../guards/current-table';
@@ -46,7 +46,8 @@ const needsApprovals = async (options: OverrideOptions, session: Session): Promi
   options.out !== undefined || needsSeveralOperators(options, session);
 
 async function changeMember(change: RequestedChange, options: OverrideOptions, session: Session): Promise<ExitCode> {
-  if (await needsApprovals(options, session))
+  // A note to the orchestrator cannot carry `--force`.
+  if (options.force === true || (await needsApprovals(options, session)))
     return printApplied(await approveChange(change, options, session), options, session);
   return send(options, session, (signer) => signer.change({ ...change, nonce: Date.now() }));
 }
@@ -92,6 +93,7 @@ export function registerOverride(program: Command, session: Session): void {
   command('isolate', 'Isolate a member that is proven to be Byzantine, so that its votes no longer count.')
     .requiredOption(...NODE_ID_OPTION)
     .option('--evidence <file>', 'evidence file (default: the newest evidence that the contacted member has stored)')
+    .addOption(forceOption())
     .action(
       session.action(async (options: OverrideOptions & { readonly nodeId: string; readonly evidence?: string }) => {
         const { nodeId, evidence, genesis } = options;

@@ -69,6 +69,10 @@ interface OverrideChange {
 /** An action that takes effect when enough operators have approved it. */
 export type OperatorChange = TableChange | StateChange | OverrideChange;
 
+/** Returns whether a change modifies the member table. */
+export const isTableChange = (change: OperatorChange): change is TableChange =>
+  change.kind !== 'state' && change.kind !== 'override';
+
 /** A change, together with the bounds within which an approval of it is valid. */
 export interface ChangeDraft {
   readonly change: OperatorChange;

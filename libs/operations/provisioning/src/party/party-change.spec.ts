@@ -2,7 +2,7 @@ import { type EpochTable, namedOperators } from '@concordat/protocol';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { fileOf, newParty } from '../testing/parties';
 import { foundParty } from './found-party';
-import { checkQuorum, type PartyChange, partyChange, tableAfter } from './party-change';
+import { type PartyChange, partyChange, tableAfter } from './party-change';
 import { type PartyFolder } from './party-folder';
 import { trustParties } from './peers';
 
@@ -67,12 +67,5 @@ describe('adding and removing parties (organisations that each run one member)',
   ])("can remove a party even if that party's operator key was already removed (change: %j)", (change) => {
     const table = tableAfter(four, { kind: 'operators', remove: [namedOperators(four)[3]!.key] });
     expect(tableAfter(table, partyChange(folder, table, change))).toEqual(after(change));
-  });
-
-  it('is refused unless the healthy existing members alone would form a quorum after the change', () => {
-    const healthy = ['a', 'b', 'c'];
-    checkQuorum(after({ removed: 'd', added: 'e' }), healthy);
-    expect(() => checkQuorum(after({ added: 'e' }), healthy)).toThrow('needs 4 votes');
-    expect(() => checkQuorum(after({ removed: 'c', added: 'e' }), healthy)).toThrow('(a, b) have 2');
   });
 });

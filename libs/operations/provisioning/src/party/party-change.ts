@@ -1,4 +1,4 @@
-import { changedTable } from '@concordat/consensus';
+import { tableAfterChange } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import {
   type EpochTable,
@@ -6,13 +6,12 @@ import {
   namedOperators,
   needsBlsKeys,
   operatorThresholdOf,
-  quorumByWeight,
   swarmId,
   type TableChange,
   type TableStep,
   toBase64Url,
 } from '@concordat/protocol';
-import { CliError, EXIT, usageError } from '@concordat/tooling';
+import { usageError } from '@concordat/tooling';
 import { guardsOf, majorityOf } from './found-party';
 import { type PartyFolder, serviceName } from './party-folder';
 import { type Party } from './public-file';
@@ -120,24 +119,7 @@ export function partyChange(folder: PartyFolder, table: EpochTable, change: Part
 
 /** Returns the member table after a change. Throws a CliError if the members would reject the change. */
 export function tableAfter(table: EpochTable, change: TableChange): EpochTable {
-  if (change.kind === 'together') return change.changes.reduce(tableAfter, table);
-  const changed = changedTable(table, change);
+  const changed = tableAfterChange(table, change);
   if (isRefusal(changed)) throw usageError(`the change is not possible: ${changed.refused}.`);
   return changed;
-}
-
-/** Throws a CliError unless the healthy members are a quorum of the table. A swarm without a quorum cannot undo a change. */
-export function checkQuorum({ members, f }: EpochTable, healthy: readonly string[]): void {
-  const needed = quorumByWeight(
-    members.map(({ weight }) => weight),
-    f,
-  );
-  const voters = members.filter(({ nodeId, isolated }) => healthy.includes(nodeId) && !isolated);
-  const votes = voters.reduce((sum, { weight }) => sum + weight, 0);
-  if (votes < needed)
-    throw new CliError(
-      EXIT.no,
-      'NO_QUORUM',
-      `after this change a decision needs ${needed} votes, but the healthy members that stay (${voters.map(({ nodeId }) => nodeId).join(', ')}) have ${votes}: wait until more members are healthy, or pass --force if you know that the missing members will vote.`,
-    );
 }

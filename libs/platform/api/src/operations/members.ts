@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { added, base64url, digest, named, ratio, specified, text, texts, whole, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
-import { fields, id, jsonObject, timeout } from '../request-fields';
+import { fields, flag, id, jsonObject, timeout } from '../request-fields';
 import { SIGNATURE_HEADER } from '../routes';
 
 const nonce = z.int().min(1).optional();
@@ -28,7 +28,11 @@ export const observer = fields({ node_id: id, capabilities, initial_reputation: 
 const joining = withKey.extend({ ...observer.shape, f });
 const score = ofNode.extend({ behavior_score: ratio, reason: text.max(REASON_LENGTH_MAX) });
 
-const pending = z.object({ status: z.literal('pending'), proposal_id: text, node_id: text });
+const ofProposal = z.object({ proposal_id: text, node_id: text });
+const pending = ofProposal.extend({
+  status: z.literal('pending'),
+  warning: added('0.6.0', text, 'Set if the swarm tolerates no further failure after the change, or loses its quorum.'),
+});
 const decided = pending.extend({
   status: z
     .enum(['accepted', 'effective'])
@@ -49,7 +53,7 @@ const connection = z.object({
   genesis: specified('2.3'),
 });
 const joined = changed.extend({ connection_params: connection });
-const observing = pending.extend({
+const observing = ofProposal.extend({
   ...cluster,
   status: z.literal('observer'),
   next_step: added('0.6.0', text, 'How the observer becomes a voting member.'),
@@ -61,6 +65,7 @@ const scored = decided.extend({
 });
 
 const wait = z.enum(['decision', 'epoch'], 'must be decision or epoch').default('decision');
+const force = flag.describe('Submits the change even if too few members could vote afterwards. Since 0.6.0.');
 
 /**
  * Returns the properties common to all operations that change the member table. These operations respond with 200 if
@@ -69,8 +74,8 @@ const wait = z.enum(['decision', 'epoch'], 'must be decision or epoch').default(
 const change = <D extends z.ZodType, A extends z.ZodType>(name: string, document: D, done: A) =>
   ({
     role: 'proposer',
-    query: ['wait', 'timeout_ms'],
-    request: fields({ wait, timeout_ms: timeout }),
+    query: ['wait', 'timeout_ms', 'force'],
+    request: fields({ wait, timeout_ms: timeout, force }),
     document: named(name, document),
     headers: {
       [SIGNATURE_HEADER]:
@@ -78,7 +83,7 @@ const change = <D extends z.ZodType, A extends z.ZodType>(name: string, document
     },
     answer: named(`${name}Answer`, z.union([done, pending])),
     statuses: [200, 202],
-    errors: ['UNAUTHORISED', 'NONCE_USED', 'CHANGE_REFUSED', 'NOT_EXECUTED', ...NOT_ORDERED],
+    errors: ['UNAUTHORISED', 'NONCE_USED', 'CHANGE_REFUSED', 'WOULD_LOSE_QUORUM', 'NOT_EXECUTED', ...NOT_ORDERED],
     waits: true,
   }) as const;
 

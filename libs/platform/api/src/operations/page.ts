@@ -16,6 +16,12 @@ import { TICKETS } from './tickets';
 
 const names = added('0.4.0', z.record(text, text), 'The names of the admitted clients in this response, by client id.');
 
+const checks = added(
+  '0.6.0',
+  z.record(text, CHANGES.check_change.answer),
+  'Who could vote after the changes of the member table, by change id.',
+);
+
 const { total_decisions, avg_duration_ms, recent_decisions } = PROPOSALS.get_history.answer.shape;
 const listed = recent_decisions.element
   .omit({ decided_value: true, value_encoding: true, byzantine_detected: true })
@@ -171,7 +177,7 @@ export const PAGE = topic('The live page', ['page'], {
     role: 'reader',
     http: 'GET /api/v1/page/changes',
     request: CHANGES.list_changes.request,
-    answer: CHANGES.list_changes.answer.extend({ names }),
+    answer: CHANGES.list_changes.answer.extend({ names, checks }),
     errors: ['NOT_SUPPORTED', 'NO_MEMBER'],
   },
   submit_page_vote: {

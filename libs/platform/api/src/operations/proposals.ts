@@ -264,7 +264,7 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     verbatim: ['value', 'metadata'],
     example: { value: { action: 'scale', replicas: 7 }, wait: true },
     answer: named('Proposed', proposed),
-    errors: ['NOT_SUPPORTED', 'UNAUTHORISED', 'BALLOT_REFUSED', 'NOT_EXECUTED', ...NOT_ORDERED],
+    errors: ['NOT_SUPPORTED', 'UNAUTHORISED', 'BALLOT_REFUSED', 'WOULD_LOSE_QUORUM', 'NOT_EXECUTED', ...NOT_ORDERED],
     waits: true,
   },
   propose_many: {
@@ -303,7 +303,7 @@ export const PROPOSALS = topic('Proposals', ['member'], {
       }),
     ),
     answer: named('Submitted', submitted),
-    errors: ['MALFORMED_ENVELOPE', 'INAUTHENTIC_REQUEST', 'NONCE_USED', ...NOT_ORDERED],
+    errors: ['MALFORMED_ENVELOPE', 'INAUTHENTIC_REQUEST', 'NONCE_USED', 'WOULD_LOSE_QUORUM', ...NOT_ORDERED],
     idempotent: true,
     waits: true,
   },

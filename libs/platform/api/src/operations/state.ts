@@ -413,6 +413,7 @@ export const STATE = topic('Shared state', ['member'], {
     restricted: 'filtered',
     http: 'POST /api/v1/state/submit',
     verb: 'state.submit',
+    errors: [...signed.errors, 'WOULD_LOSE_QUORUM'],
   },
   submit_state_reads: {
     ...signed,

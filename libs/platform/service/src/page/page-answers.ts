@@ -25,6 +25,7 @@ type PassedOn =
   | 'get_ticket'
   | 'list_halts'
   | 'list_changes'
+  | 'check_change'
   | 'get_clients'
   | 'submit_state';
 

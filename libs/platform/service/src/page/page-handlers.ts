@@ -1,11 +1,10 @@
-import { type AnswerOf, ApiError, OPERATIONS, type ServedBy } from '@concordat/api';
-import { nativeHash } from '@concordat/crypto';
-import { type OperatorChange, recordedChange } from '@concordat/shared-state';
+import { ApiError, OPERATIONS, type ServedBy } from '@concordat/api';
 import { keyName } from '@concordat/shared-state/display-names';
 import { genesisToJson } from '@concordat/protocol';
 import { type Handlers, type HttpRequest } from '../api/handlers';
 import { parsed } from '../parsed';
 import { PageAnswers } from './page-answers';
+import { pageChanges } from './page-changes';
 import { type PageSource } from './page-source';
 import { pageState } from './page-state';
 import { pageTicket, pageTickets, passVoteOn } from './page-tickets';
@@ -13,15 +12,6 @@ import { pageTicket, pageTickets, passVoteOn } from './page-tickets';
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
 /** Only literal local names match, so that a foreign name that resolves to this machine (DNS rebinding) is rejected. */
 const LOCAL_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/;
-
-/** A module is unreadable as one JSON string, so the page shows its hash. `concordat operator change show` prints the code. */
-const withoutCode = (page: AnswerOf<'list_changes'>): AnswerOf<'list_changes'> => ({
-  ...page,
-  changes: page.changes.map((pending) => ({
-    ...pending,
-    change: recordedChange(nativeHash, pending.change as OperatorChange),
-  })),
-});
 
 /**
  * Throws an ApiError unless the request comes from the live page that this server served to this machine. Browsers set
@@ -54,7 +44,7 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     get_page_ticket: ({ ticket }) => answers.withNames(pageTicket(answers, ticket)),
     get_page_arguments: (request) => answers.ofMembers('get_arguments', request),
     get_page_changes: (request) =>
-      answers.withNames(answers.ofMembers('list_changes', request).then(withoutCode), keyName),
+      answers.withNames(pageChanges(answers, request), keyName),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {
       const { control } = source;

@@ -1,10 +1,12 @@
-import { DAY_MS, type NamedKey } from '@concordat/protocol';
+import { ANSWER_MS, FORCE_ADVICE } from '@concordat/api/routes';
+import { DAY_MS, type NamedKey, type TableChange } from '@concordat/protocol';
 import {
   type AppliedChange,
   CHANGE_BOUNDS,
   type ChangeApproval,
   type ChangeDraft,
   type ChangeWithdrawal,
+  isTableChange,
   type OperatorChange,
   type PendingChange,
   signApproval,
@@ -12,17 +14,26 @@ import {
 } from '@concordat/shared-state';
 import { checkOptions } from '../options/check-options';
 import { callLimitsOf, callOptionsOf, order } from '../state/channel';
+import { type CallLimits, leftMs } from '../state/members';
 import { checkProtocol } from '../state/protocol-check';
-import { checkedRequest, checkRevision, invalid } from '../state/state-error';
+import { checkedRequest, checkRevision, invalid, StateError } from '../state/state-error';
 import type { CallOptions, WatchOptions } from '../state/types';
 import { changesAfter } from '../state/watch';
+import { call } from '../swarm/links/link';
 import type { Trust } from '../swarm/trust';
 import type { TicketParts } from '../tickets/ticket-parts';
 import { APPROVAL_LIFE_MS, approvalExpiry, type ApprovalOutcome, identityOf, submitApproval } from './approvals';
 import { captureWrite, type StateCall } from './capture';
+import { majorityVerdict } from './quorum-verdict';
+
+/** The options of a call that submits an approval. */
+export interface ForceOptions extends CallOptions {
+  /** Submits a change of the member table even if too few members could vote afterwards. */
+  readonly force?: boolean | undefined;
+}
 
 /** The options of an approval. */
-export interface ApprovalOptions extends CallOptions {
+export interface ApprovalOptions extends ForceOptions {
   /** How long the approval counts, in milliseconds. The default is 7 days, and the maximum is 30 days. */
   readonly lifeMs?: number | undefined;
 }
@@ -87,13 +98,16 @@ export class SwarmChanges {
     return order(this.parts.channel, { op: 'get_change', id }, options);
   }
 
-  /** Approves a change with the client's key, which must belong to an operator or a member. */
+  /**
+   * Approves a change with the client's key, which must belong to an operator or a member. Rejects with WOULD_LOSE_QUORUM if
+   * too few members could vote after the change, unless `force` is set.
+   */
   async approve(change: OperatorChange, options: ApprovalOptions = {}): Promise<ApprovalOutcome> {
     checkOptions('changes.approve', options);
     const { trust } = this;
     const limits = callOptionsOf(options);
     const draft = await this.prepare(change, { ...limits, lifeMs: options.lifeMs });
-    return this.submit(signApproval(identityOf(trust), draft, trust.signer), limits);
+    return this.submit(signApproval(identityOf(trust), draft, trust.signer), { ...limits, force: options.force });
   }
 
   /**
@@ -107,7 +121,7 @@ export class SwarmChanges {
   }
 
   /** Returns what a key that stays offline must sign to approve a change. */
-  async prepare(change: OperatorChange, options: ApprovalOptions = {}): Promise<ChangeDraft> {
+  async prepare(change: OperatorChange, options: Omit<ApprovalOptions, 'force'> = {}): Promise<ChangeDraft> {
     checkOptions('changes.prepare', options);
     const { lifeMs = APPROVAL_LIFE_MS } = options;
     if (!Number.isSafeInteger(lifeMs) || lifeMs < 1 || lifeMs > LIFE_MS_MAX)
@@ -118,11 +132,15 @@ export class SwarmChanges {
     return { change: checked.change, revision, expires_at: approvalExpiry(this.parts.channel, lifeMs) };
   }
 
-  /** Submits an approval that any operator or member has signed. Repeating the call is safe. */
-  async submit(approval: ChangeApproval, options: CallOptions = {}): Promise<ApprovalOutcome> {
+  /** Submits an approval that any operator or member has signed, and checks it like `approve`. Repeating is safe. */
+  async submit(approval: ChangeApproval, options: ForceOptions = {}): Promise<ApprovalOutcome> {
     checkOptions('changes.submit', options);
     await this.checkProtocol(options);
-    return submitApproval(this.parts.channel, approval, callLimitsOf(options));
+    const { change } = checkedRequest({ ...approval, op: 'approve_change' }) as ChangeApproval;
+    const limits = callLimitsOf(options);
+    const warning = isTableChange(change) ? await this.checkQuorum(change, options.force === true, limits) : null;
+    const outcome = await submitApproval(this.parts.channel, approval, limits);
+    return warning === null ? outcome : { ...outcome, warning };
   }
 
   /**
@@ -153,6 +171,18 @@ export class SwarmChanges {
     const after = options.after ?? (await order(channel, { op: 'tick' }, options)).revision;
     for await (const change of changesAfter(channel, { of: 'changes', prefix: '', after }, [options.signal, closed]))
       if (change.kind === 'terms') yield JSON.parse(change.value) as WatchedChange;
+  }
+
+  /** Asks all members who could vote after a change, and resolves with their warning (Spec §7.12). */
+  private async checkQuorum(change: TableChange, force: boolean, limits: CallLimits): Promise<string | null> {
+    const { link } = this.parts.channel.members;
+    const options = { signal: limits.signal, timeoutMs: Math.ceil(Math.min(ANSWER_MS, leftMs(limits) / 2)) };
+    const responses = (link.addresses?.() ?? [link]).map((member) => call(member, 'check_change', { change }, options));
+    const verdict = await majorityVerdict(responses).catch((thrown: unknown) => {
+      if (!force) throw thrown;
+    });
+    if (verdict?.loses_quorum !== true || force) return verdict?.warning ?? null;
+    throw new StateError('WOULD_LOSE_QUORUM', `${String(verdict.warning)}: ${FORCE_ADVICE}`);
   }
 
   private get trust(): Trust {

@@ -101,9 +101,9 @@ export const OPTIONS = {
   // Administration
   'changes.list': CALL,
   'changes.get': CALL,
-  'changes.approve': [...CALL, 'lifeMs'],
+  'changes.approve': [...CALL, 'lifeMs', 'force'],
   'changes.prepare': [...CALL, 'lifeMs'],
-  'changes.submit': CALL,
+  'changes.submit': [...CALL, 'force'],
   'changes.withdraw': CALL,
   'changes.submitWithdrawal': CALL,
   'changes.watch': [...CALL, 'after'],

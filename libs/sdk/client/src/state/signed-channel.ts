@@ -1,3 +1,4 @@
+import { CHECKED_METADATA } from '@concordat/api/routes';
 import type { ClientSigner } from '@concordat/crypto';
 import {
   clientId,
@@ -14,6 +15,7 @@ import {
   stateBytesMaxOf,
   swarmId,
   toBase64Url,
+  utf8Bytes,
 } from '@concordat/protocol';
 import {
   type AtRevision,
@@ -24,6 +26,7 @@ import {
   isAttested,
   isFailure,
   isRead,
+  isTableChange,
   isUnorderedRead,
   operationEntry,
   type Outcomes,
@@ -326,7 +329,10 @@ export class SignedChannel implements Channel {
     const isHarmless = isRead(operation) || operationEntry(operation.op).repeat === 'harmless';
     const expiresAt = this.deadlineIn(Math.max(timeoutMs, isHarmless ? HARMLESS_MS : 0));
     const priority = operation.op === 'renew' ? 'high' : 'normal';
-    return { category: 'state', priority, proposer: '', expiresAt, value, metadata: NOTHING };
+    // `SwarmChanges.submit` has asked the members. A later refusal by one of them would leave the outcome unknown.
+    const isChecked = operation.op === 'approve_change' && isTableChange(operation.change);
+    const metadata = isChecked ? utf8Bytes(CHECKED_METADATA) : NOTHING;
+    return { category: 'state', priority, proposer: '', expiresAt, value, metadata };
   }
 
   private laneOf({ op }: StateOperation): Lane {

@@ -10,6 +10,7 @@ import { SwarmError } from '../swarm/errors';
 export type StateErrorCode =
   | Failure['error']
   | 'APPROVALS_PENDING'
+  | 'WOULD_LOSE_QUORUM'
   | 'COMPACTED'
   | 'FUTURE_REVISION'
   | 'LOCK_TIMEOUT'

@@ -1,0 +1,69 @@
+import { OPERATIONS } from '@concordat/api';
+import { askMembers } from '@concordat/client';
+import { type NodeReport } from '@concordat/consensus';
+import { type Bus } from '@concordat/nats';
+import { fromBase64Url, getOrInsert, type NodeId, PROTOCOL_VERSION } from '@concordat/protocol';
+import { type KeyringPort, type StatusPort } from '../member/member-port';
+
+/** Requests a node's health. Rejects if the node does not respond. The response is not validated. */
+export type AskHealth = (node: NodeId) => Promise<unknown>;
+
+/** A node that takes longer counts as not running. Callers wait longer than this for the first member that they ask. */
+export const SURVEY_TIMEOUT_MS = 1_500;
+
+const surveyed = OPERATIONS.get_health.answer.pick({ status: true, swarm_id: true, protocol: true, public_keys: true });
+
+/** Returns a function that requests the health over the bus. Every release serves it, also before it is a member. */
+export const askHealth =
+  (bus: Pick<Bus, 'request'>, swarm: string): AskHealth =>
+  (node) =>
+    askMembers(bus, swarm)('health', {}, { node, timeoutMs: SURVEY_TIMEOUT_MS });
+
+/**
+ * Finds out which nodes run now, with which keys and which release (Spec §7.12). It asks the nodes, because heartbeats
+ * name no release and no unused key, and because their absence is noticed only after some seconds.
+ */
+export class NodeSurvey {
+  /** Concurrent checks share the open requests, so callers cannot multiply the load on other members. */
+  private readonly open = new Map<NodeId, Promise<NodeReport>>();
+
+  constructor(
+    private readonly member: StatusPort & KeyringPort,
+    private readonly ask: AskHealth,
+  ) {}
+
+  /** Never rejects. */
+  async reportsOf(nodes: readonly NodeId[]): Promise<ReadonlyMap<string, NodeReport>> {
+    return new Map(await Promise.all(nodes.map(async (node) => [node, await this.reportOf(node)] as const)));
+  }
+
+  private async reportOf(node: NodeId): Promise<NodeReport> {
+    const { member } = this;
+    const view = member.swarm().members.find(({ nodeId }) => nodeId === node);
+    if (view?.state === 'wrong-clock') return { unavailable: 'has a wrong clock' };
+    if (node === member.nodeId)
+      return { protocol: PROTOCOL_VERSION, publicKeys: member.publicKeys(), listsAllKeys: true };
+    const listed = view && member.committee.member(view.member);
+    const report = await getOrInsert(this.open, node, () => this.request(node).finally(() => this.open.delete(node)));
+    if ('unavailable' in report || listed === undefined) return report;
+    // A node that has the listed key, but whose signed messages do not arrive, will not be heard after the change either.
+    const hasListedKey = !report.listsAllKeys || report.publicKeys.some((key) => Buffer.compare(key, listed.publicKey) === 0);
+    if (hasListedKey && !listed.isolated && this.isSilent(node)) return { unavailable: 'sends no signed messages' };
+    return report.listsAllKeys ? report : { ...report, publicKeys: [listed.publicKey] };
+  }
+
+  private isSilent(node: NodeId): boolean {
+    return this.member.swarm().members.some(({ nodeId, executed }) => nodeId === node && executed === undefined);
+  }
+
+  private async request(node: NodeId): Promise<NodeReport> {
+    try {
+      const { status, swarm_id: swarmId, protocol, public_keys: keys } = surveyed.parse(await this.ask(node));
+      if (swarmId !== this.member.swarmId) return { unavailable: 'runs with another genesis' };
+      if (status === 'halted') return { unavailable: 'has halted' };
+      return { protocol, publicKeys: (keys ?? []).map(fromBase64Url), listsAllKeys: keys !== undefined };
+    } catch {
+      return { unavailable: 'does not respond' };
+    }
+  }
+}
