@@ -10,7 +10,7 @@ import { NEWEST_RELEASE, rootOf } from '../released/builds';
 import type { Deployment } from './deployments/deployment';
 import { guideAt } from './guide';
 import { underLoad } from './load';
-import { healthyMembers, processesOf } from './members';
+import { healthyMembers, processesOf, whileSuspended } from './members';
 import type { Job } from './terminal';
 
 // Each step continues where the previous one ended. A step in `dailyUse` runs on every deployment, new and upgraded.
@@ -112,6 +112,23 @@ function dailyUse(deployment: Deployment): void {
     expect(await holder.result()).toMatchObject({ succeeded: true });
     await healthyMembers(deployment);
     await deployment.reconnect();
+  });
+
+  it('refuses a change that would cost the quorum while a member is suspended', async () => {
+    const [rotated = '', suspended = ''] = (await healthyMembers(deployment))
+      .map(({ node_id: name }) => name)
+      .filter((name) => name !== member);
+    const { epoch } = await json('status');
+    await deployment.operator('setup key unknown-key.json');
+    await whileSuspended(suspended, async () => {
+      await expect(deployment.operator(`member rotate --node-id ${rotated} --key unknown-key.json`)).rejects.toThrow(
+        `(${rotated} does not have the key that the member table would list; ${suspended} does not respond)`,
+      );
+      expect(await runAgent(deployment, 'put jobs/2 open')).toBeGreaterThan(0);
+    });
+    await healthyMembers(deployment);
+    await deployment.reconnect();
+    expect(await json('status')).toMatchObject({ epoch, next_epoch: null });
   });
 
   it("replaces the key of the agent's member, which then admits and revokes another client", async () => {

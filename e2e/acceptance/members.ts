@@ -25,6 +25,17 @@ export const processesOf = (member: string): number[] =>
     .filter((pid) => processFile(pid, 'cmdline').includes('main.cjs'))
     .map(Number);
 
+/** Suspends a member's process during `run`. A killed process would be restarted at once. */
+export async function whileSuspended(member: string, run: () => Promise<void>): Promise<void> {
+  expect(processesOf(member)).toHaveLength(1);
+  for (const pid of processesOf(member)) process.kill(pid, 'SIGSTOP');
+  try {
+    await run();
+  } finally {
+    for (const pid of processesOf(member)) process.kill(pid, 'SIGCONT');
+  }
+}
+
 /** Waits until all members are healthy, and returns their states. */
 export const healthyMembers = (deployment: Deployment): Promise<readonly MemberStatus[]> =>
   until(

@@ -94,6 +94,7 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   update_reputation: 'example',
   command_member: 'example',
   list_changes: STATE.list_changes,
+  check_change: 'example',
   list_clients: STATE.list_clients,
   get_clients: STATE.get_clients,
   get_quotas: STATE.get_quotas,

@@ -1,5 +1,11 @@
 import { type AnswerOf, ApiError, CHECKED_METADATA, FORCE_ADVICE, type InputOf } from '@concordat/api';
-import { affectsVoters, checkQuorumAfter, type QuorumCheck, quorumWarning, tableAfterChange } from '@concordat/consensus';
+import {
+  affectsVoters,
+  checkQuorumAfter,
+  type QuorumCheck,
+  quorumWarning,
+  tableAfterChange,
+} from '@concordat/consensus';
 import {
   equalBytes,
   isRefusal,

@@ -199,7 +199,8 @@ export class VotingState {
 
   /** Throws if `adopt` would fail for the key in this file. Changes nothing. */
   checkAdoptable(file: string): void {
-    if (readCopy(file, this.own.node_id, this.dataDir, this.own) === undefined) accessSync(dirname(file), constants.W_OK);
+    if (readCopy(file, this.own.node_id, this.dataDir, this.own) === undefined)
+      accessSync(dirname(file), constants.W_OK);
   }
 
   /**

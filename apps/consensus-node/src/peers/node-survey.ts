@@ -8,8 +8,8 @@ import { type KeyringPort, type StatusPort } from '../member/member-port';
 /** Requests a node's health. Rejects if the node does not respond. The response is not validated. */
 export type AskHealth = (node: NodeId) => Promise<unknown>;
 
-/** A node that takes longer counts as not running. Callers wait longer than this for the first member that they ask. */
-export const SURVEY_TIMEOUT_MS = 1_500;
+/** A node that takes longer counts as not running. Clients wait longer for the result of a check. */
+export const SURVEY_TIMEOUT_MS = 2_000;
 
 const surveyed = OPERATIONS.get_health.answer.pick({ status: true, swarm_id: true, protocol: true, public_keys: true });
 
@@ -47,7 +47,8 @@ export class NodeSurvey {
     const report = await getOrInsert(this.open, node, () => this.request(node).finally(() => this.open.delete(node)));
     if ('unavailable' in report || listed === undefined) return report;
     // A node that has the listed key, but whose signed messages do not arrive, will not be heard after the change either.
-    const hasListedKey = !report.listsAllKeys || report.publicKeys.some((key) => Buffer.compare(key, listed.publicKey) === 0);
+    const hasListedKey =
+      !report.listsAllKeys || report.publicKeys.some((key) => Buffer.compare(key, listed.publicKey) === 0);
     if (hasListedKey && !listed.isolated && this.isSilent(node)) return { unavailable: 'sends no signed messages' };
     return report.listsAllKeys ? report : { ...report, publicKeys: [listed.publicKey] };
   }

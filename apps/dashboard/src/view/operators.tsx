@@ -21,7 +21,13 @@ function askChanges(position: Position): Promise<ChangesAnswer> {
   return ask('get_page_changes', after === undefined ? {} : { after });
 }
 
-function QuorumWarning({ id, check: { warning, loses_quorum: losesQuorum } }: { readonly id: string; readonly check: ChangeCheck }) {
+function QuorumWarning({
+  id,
+  check: { warning, loses_quorum: losesQuorum },
+}: {
+  readonly id: string;
+  readonly check: ChangeCheck;
+}) {
   if (warning === null) return null;
   if (!losesQuorum) return <p class="hint">Warning: {visible(warning)}.</p>;
   return (

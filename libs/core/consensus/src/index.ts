@@ -39,6 +39,13 @@ export { followsPlan, planNewView } from './pbft/view-change-rules';
 export { Membership } from './membership/membership';
 export { highestNonceIn } from './membership/authorities';
 export { changedTable } from './membership/change';
-export { affectsVoters, checkQuorumAfter, quorumWarning, tableAfterChange, type NodeReport, type QuorumCheck } from './membership/quorum-check';
+export {
+  affectsVoters,
+  checkQuorumAfter,
+  quorumWarning,
+  tableAfterChange,
+  type NodeReport,
+  type QuorumCheck,
+} from './membership/quorum-check';
 export { faultMargin, whatIf, type FaultMargin } from './membership/fault-margin';
 export { weightsByReputation } from './membership/weights';

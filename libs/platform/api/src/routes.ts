@@ -9,7 +9,8 @@ export const SIGNATURE_HEADER = 'Concordat-Signature';
 /** The metadata with which a signed change of the member table says that members must not check its quorum (Spec §7.12). */
 export const CHECKED_METADATA = '{"quorum_checked":true}';
 /** The end of the message of WOULD_LOSE_QUORUM. */
-export const FORCE_ADVICE = 'correct that first, or override this check with the option `force` (`--force` in a command)';
+export const FORCE_ADVICE =
+  'correct that first, or override this check with the option `force` (`--force` in a command)';
 /** The NATS header that selects when to respond to a raw envelope: once it is `decided` (the default) or `accepted`. */
 export const ANSWER_HEADER = 'Concordat-Answer';
 /** The NATS header that, set to `true`, requests the certificate of a raw envelope. */

@@ -22,9 +22,14 @@ export type SendChange = (member: HttpApi, fields: { readonly force?: true }) =>
  * Asks the members who could vote after a change, and then sends it (Spec §7.12). If one member refuses a change that the
  * majority has passed, the next member gets it. Rejects with a CliError on failure.
  */
-export async function sendChecked({ change, force, first, members }: CheckedChange, send: SendChange): Promise<ChangeState> {
+export async function sendChecked(
+  { change, force, first, members }: CheckedChange,
+  send: SendChange,
+): Promise<ChangeState> {
   // Without a verdict, the member that gets the change still checks it.
-  const verdict = await majorityVerdict(members.map((member) => member.call('check_change', { change }))).catch(() => undefined);
+  const verdict = await majorityVerdict(members.map((member) => member.call('check_change', { change }))).catch(
+    () => undefined,
+  );
   if (verdict?.loses_quorum === true && !force)
     throw new CliError(EXIT.no, 'WOULD_LOSE_QUORUM', `${cellText(String(verdict.warning))}: ${FORCE_ADVICE}.`);
   const isOverruled = force || verdict !== undefined;

@@ -25,7 +25,15 @@ import { Option, type Command } from 'commander';
 import { rollbackIn } from '../../applications/app-text';
 import { printCode } from '../../applications/code-text';
 import { time } from '../../arguments/time';
-import { finishAppChange, forceOption, leftToFree, printApplied, settle, warnOfQuorum, type ApprovalOptions } from '../../changes/approve-change';
+import {
+  finishAppChange,
+  forceOption,
+  leftToFree,
+  printApplied,
+  settle,
+  warnOfQuorum,
+  type ApprovalOptions,
+} from '../../changes/approve-change';
 import { codeFields, printCodeOf } from '../../changes/change-code';
 import {
   readChangeFile,

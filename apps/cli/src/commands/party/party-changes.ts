@@ -5,7 +5,13 @@ import { type ExitCode, fetchEpochs } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { F_OPTION } from '../../arguments/member-options';
-import { type ApprovalOptions, approvalOptions, approveChange, forceOption, printApplied } from '../../changes/approve-change';
+import {
+  type ApprovalOptions,
+  approvalOptions,
+  approveChange,
+  forceOption,
+  printApplied,
+} from '../../changes/approve-change';
 import { warnOfDepartingClients } from '../../changes/departing-clients';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';

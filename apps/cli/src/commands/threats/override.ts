@@ -3,7 +3,13 @@ import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote, type Operator
 import { toBase64Url } from '@concordat/protocol';
 import { EXIT, type ExitCode, CliError, type RequestedChange } from '@concordat/tooling';
 import { Argument, type Command, type Option } from 'commander';
-import { type ApprovalOptions, approvalOptions, approveChange, forceOption, printApplied } from '../../changes/approve-change';
+import {
+  type ApprovalOptions,
+  approvalOptions,
+  approveChange,
+  forceOption,
+  printApplied,
+} from '../../changes/approve-change';
 import { PartOption } from '../../discovery/parts';
 import { NODE_ID_OPTION } from '../../arguments/member-options';
 import { needsSeveralOperators } from '../../guards/current-table';

@@ -57,7 +57,9 @@ export const CHANGES = topic('Operators', ['member'], {
       z.object({
         loses_quorum: yesNo,
         warning: text.nullable().describe('Set if the change loses the quorum, or if no further failure is tolerated.'),
-        after: quorumAfter.nullable().describe('Null if the change affects no member, or violates the membership rules.'),
+        after: quorumAfter
+          .nullable()
+          .describe('Null if the change affects no member, or violates the membership rules.'),
       }),
     ),
     idempotent: true,

@@ -86,7 +86,11 @@ const health = z.object({
   total_decisions: whole,
   consensus_history_size: whole.describe('The number of decisions that this member can look up.'),
   protocol: whole.describe("The newest protocol that this member's software supports."),
-  public_keys: added('0.6.0', z.array(base64url), 'The signing keys that this node can use: its own, and the next one.'),
+  public_keys: added(
+    '0.6.0',
+    z.array(base64url),
+    'The signing keys that this node can use: its own, and the next one.',
+  ),
   clock: added('0.2.0', whole, "The system clock of the member's machine, in milliseconds since 1970."),
   time: added(
     '0.2.0',

@@ -1,4 +1,4 @@
-import { type AnswerOf, type RequestOf } from '@concordat/api';
+import { ANSWER_MS, type AnswerOf, type RequestOf } from '@concordat/api';
 import { nativeHash } from '@concordat/crypto';
 import { isTableChange, type OperatorChange, recordedChange } from '@concordat/shared-state';
 import { type PageAnswers } from './page-answers';
@@ -15,7 +15,7 @@ export async function pageChanges(
   const ofTable = page.changes.filter(({ change }) => isTableChange(change as OperatorChange));
   const checks = await Promise.all(
     ofTable.slice(0, CHECKED_CHANGES_MAX).map(({ id, change }) =>
-      answers.ofMembers('check_change', { change }).then(
+      answers.ofMembers('check_change', { change }, { timeoutMs: ANSWER_MS }).then(
         (check) => [[id, check] as const],
         // A member before 0.6.0 has no such operation.
         () => [],

@@ -43,8 +43,7 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     get_page_tickets: (request) => answers.withNames(pageTickets(answers, request)),
     get_page_ticket: ({ ticket }) => answers.withNames(pageTicket(answers, ticket)),
     get_page_arguments: (request) => answers.ofMembers('get_arguments', request),
-    get_page_changes: (request) =>
-      answers.withNames(pageChanges(answers, request), keyName),
+    get_page_changes: (request) => answers.withNames(pageChanges(answers, request), keyName),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {
       const { control } = source;

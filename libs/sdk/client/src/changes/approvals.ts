@@ -34,8 +34,7 @@ export const approvalExpiry = ({ renewedDeadline = 0, members }: Channel, lifeMs
  * result of a state request, or `effective_epoch` and `first_sequence` for a change of the member table. `warning` is set
  * if the swarm tolerates no further failure after the change, or if a forced change loses the quorum.
  */
-export type ApprovalOutcome = AtRevision & { readonly warning?: string } &
-  (
+export type ApprovalOutcome = AtRevision & { readonly warning?: string } & (
     | ({ readonly status: 'pending'; readonly last_applied: AppliedChange | null } & ChangeProgress)
     | { readonly status: 'applied'; readonly id: string; readonly result: object }
   );
