@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type OperatorChange, type SwarmClient } from '@concordat/client';
+import { createKeyFile } from '@concordat/crypto';
+import { proveMemberKey, readGenesisFile, readMemberKey } from '@concordat/tooling';
 import { type Browser } from 'playwright-core';
 import { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
@@ -54,6 +56,22 @@ describe('the Operators view of the web dashboard', () => {
     await second.changes.approve(change);
     await pending.getByText('No change is waiting for approval.').waitFor();
     expect(opener.errors).toEqual([]);
+    await page.close();
+  });
+
+  it('says which change would cost the quorum, and how to approve it anyway', async () => {
+    const keyFile = join(up.folder, 'newcomer.json');
+    createKeyFile(keyFile, 'ed25519');
+    const proof = proveMemberKey(readGenesisFile(join(up.folder, 'genesis.json')), 'node-1', readMemberKey(keyFile));
+    const { id } = await first.changes.approve({ kind: 'join', ...proof }, { force: true });
+    const page = await new PageOpener(browser).open(`${up.urlOf('node-0')}/?view=operators`);
+    const alert = page.getByRole('region', { name: 'Pending changes' }).getByRole('alert');
+    expect(await alert.innerText()).toMatch(
+      new RegExp(`would stop the swarm.*node-1 does not respond.*approve ${id} --force`),
+    );
+    if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, 'page-lost-quorum.png') });
+    await expectAccessible(page);
+    await first.changes.withdraw(id);
     await page.close();
   });
 

@@ -211,7 +211,7 @@ describe('replacement of one organisation of four', () => {
       for (const party of three) expect(await party.call('cluster/status')).toMatchObject({ healthy_nodes: 3 });
       return true;
     });
-    await expect(alpha.run('concordat party add omega')).rejects.toThrow('needs 4 votes');
+    await expect(alpha.run('concordat party add omega')).rejects.toThrow('need 4 votes');
 
     const [replace = ''] = guide('Change the member table');
     expect(await alpha.attempt(replace)).toMatchObject({ exitCode: PENDING });

@@ -64,8 +64,22 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     const validator = await swarm.startValidator();
     // Simulate an operator's mistake: announce an upgrade for a member that still runs the old release.
     const mistaken = { kind: 'upgrade', node_id: last.name, protocol: NEXT } as const;
-    const asked = new Changes(swarm, [swarm.operator], Date.now()).ask(first, mistaken);
-    expect(await asked).toMatchObject({ status: 200, body: { status: 'effective' } });
+    const changes = new Changes(swarm, [swarm.operator], Date.now());
+    // A second member is rolled back, so the protocol that it has recorded must not count.
+    await restart(swarm.member(1));
+    const rolledBack = (name: string) =>
+      expect.stringContaining(
+        `${name} runs a release that supports only protocol ${String(PROTOCOL_VERSION)}`,
+      ) as string;
+    expect(await changes.ask(first, mistaken)).toMatchObject({
+      status: 409,
+      body: { error: { code: 'WOULD_LOSE_QUORUM', message: rolledBack('node-1') } },
+    });
+    await restart(swarm.member(1), NEXT_RELEASE);
+    expect(await changes.ask(first, mistaken)).toMatchObject({
+      status: 200,
+      body: { status: 'effective', warning: rolledBack(last.name) },
+    });
     await until('the old release stops', () => last.unexpectedExits.length === 1);
     last.start();
     await until('it does not start either', () => last.unexpectedExits.length === 2);

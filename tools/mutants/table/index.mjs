@@ -55,6 +55,7 @@ import { OUTCOMES } from './outcomes.mjs';
 import { OPERATOR_APPROVALS } from './operator-approvals.mjs';
 import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
+import { QUORUM_CHECK } from './quorum-check.mjs';
 import { ROOM } from './room.mjs';
 import { SANDBOX } from './sandbox.mjs';
 import { SANDBOX_VERSIONS } from './sandbox-versions.mjs';
@@ -206,6 +207,7 @@ export const MUTANTS = [
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,
+  ...QUORUM_CHECK,
   ...PAGE_TREE,
   ...ROOM,
   ...SANDBOX,

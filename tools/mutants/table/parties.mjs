@@ -209,10 +209,4 @@ export const PARTIES = [
     ['party-change', 'majorityOf(table.operators.length + 1)', '1'],
     'raises the number of required operator approvals to remain a majority',
   ),
-  mutant(
-    'change-without-quorum',
-    'The healthy members are a quorum after a change of parties.',
-    ['party-change', 'votes < needed', 'false'],
-    'is refused unless the healthy existing members alone would form a quorum after the change',
-  ),
 ];

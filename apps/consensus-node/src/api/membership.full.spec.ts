@@ -94,6 +94,7 @@ describe('the membership REST API', () => {
     expect(status).toBe(200);
     expect(body).toEqual({
       status: 'accepted',
+      warning: 'after this change, the swarm tolerates no further failure (n4 does not respond)',
       proposal_id: 'n1:2:1',
       node_id: 'n4',
       sequence: 1,
@@ -120,6 +121,14 @@ describe('the membership REST API', () => {
     expect((await call('GET', 'health')).body).toMatchObject({ epoch: 0, epoch_ends_at: 48, votes: true });
   });
 
+  it('refuses a proposal of the category system that would cost the quorum', async () => {
+    member.reachable = [0, 2];
+    const operation = join();
+    const value = encodeSystemRequest({ operation, approvals: [approvalBy(member.swarmId, operation, OPERATOR)] });
+    const answer = await call('POST', 'propose', `{"category":"system","value":${Buffer.from(value).toString()}}`);
+    expect(answer).toMatchObject({ status: 409, body: { error: { code: 'WOULD_LOSE_QUORUM' } } });
+  });
+
   it("removes a member, rotates a key, and suspends and restores a member's voting rights", async () => {
     const key = suite.generate();
     expect((await ask({ kind: 'leave', nonce: 1, node_id: 'n0', f: 0 })).body).toMatchObject({
@@ -131,12 +140,14 @@ describe('the membership REST API', () => {
     expect(member.membership.next?.members[1]?.publicKey).toEqual(key.publicKey);
     const isolate: Operation = { kind: 'isolate', nonce: 3, node_id: 'n3', proof: 'AQ' };
     expect((await ask(isolate)).body).toMatchObject({ error: { code: 'CHANGE_REFUSED' } });
-    expect(
-      (await ask({ kind: 'join', nonce: 4, ...proven(member.swarmId, 'n4', suite.generate()), f: 1 })).status,
-    ).toBe(200);
-    expect((await ask({ ...isolate, nonce: 5 })).status).toBe(200);
+    const joining: Operation = { kind: 'join', nonce: 4, ...proven(member.swarmId, 'n4', suite.generate()), f: 1 };
+    expect((await ask(joining)).body).toMatchObject({ error: { code: 'WOULD_LOSE_QUORUM' } });
+    expect((await ask(joining, [OPERATOR], '?force=true')).status).toBe(200);
+    expect((await ask({ ...isolate, nonce: 5 }, [OPERATOR], '?force=true')).status).toBe(200);
     expect(member.membership.next?.members.map(({ isolated }) => isolated)).toEqual([false, false, true, false]);
-    expect((await ask({ kind: 'release', nonce: 6, node_id: 'n3' })).body).toMatchObject({ node_id: 'n3' });
+    expect((await ask({ kind: 'release', nonce: 6, node_id: 'n3' }, [OPERATOR], '?force=true')).body).toMatchObject({
+      node_id: 'n3',
+    });
     expect(member.membership.next?.members[2]?.isolated).toBe(false);
   });
 

@@ -184,6 +184,8 @@ describe("a member's OpenAPI document", () => {
     };
     const [leaves, stays] = [{ node_id: 'n0' }, { node_id: 'n3' }];
     const key = proven(member.swarmId, 'n4', suite.generate());
+    member.healthOf = { n4: { public_keys: [key.public_key] } };
+    await call('POST /api/v1/changes/check', { body: { change: { kind: 'join', ...key } } });
     await change('POST /api/v1/cluster/join', { kind: 'join', nonce: 1, ...key, capabilities: ['gpu'] });
     await change('POST /api/v1/cluster/isolate', { kind: 'isolate', nonce: 2, ...stays, proof: 'AQ' });
     await change('POST /api/v1/cluster/release', { kind: 'release', nonce: 3, ...stays });

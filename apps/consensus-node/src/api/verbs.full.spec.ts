@@ -190,10 +190,12 @@ describe("a member's NATS API", () => {
     ];
     for (const [verb, operation] of changes) {
       const signed = signedChange(member.swarmId, operation, OPERATOR);
-      expect(await api.ask(verb, signed.body, { [SIGNATURE_HEADER]: signed.header })).toMatchObject({
-        status: 'accepted',
-        node_id: operation.node_id,
-      });
+      expect(await api.ask(verb, { ...signed.body, force: true }, { [SIGNATURE_HEADER]: signed.header })).toMatchObject(
+        {
+          status: 'accepted',
+          node_id: operation.node_id,
+        },
+      );
     }
     expect(await api.ask('cluster.epochs', {})).toEqual({
       format: EPOCH_CHAIN_FORMAT,

@@ -98,6 +98,7 @@ describe('the table of API operations', () => {
       'attest_renewals',
       'equal_tickets',
       'query_app',
+      'check_change',
       'get_clients',
       'override_protection',
       'read_as_approver',
