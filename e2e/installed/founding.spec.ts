@@ -211,7 +211,10 @@ describe('replacement of one organisation of four', () => {
       for (const party of three) expect(await party.call('cluster/status')).toMatchObject({ healthy_nodes: 3 });
       return true;
     });
-    await expect(alpha.run('concordat party add omega')).rejects.toThrow('need 4 votes');
+    await alpha.run('concordat setup key unknown-key.json');
+    await expect(alpha.run('concordat member rotate --node-id beta --key unknown-key.json')).rejects.toThrow(
+      'would stop the swarm',
+    );
 
     const [replace = ''] = guide('Change the member table');
     expect(await alpha.attempt(replace)).toMatchObject({ exitCode: PENDING });

@@ -83,7 +83,7 @@ const ROWS = [
 /** Mutants of the check that a change of the member table leaves a quorum. */
 export const QUORUM_CHECK = ROWS.map(([name, rule, file, find, replace, spec = file]) => ({
   name,
-  section: '7.12',
+  section: '7.14',
   rule,
   patches: [patch(file, find, replace)],
   killers: [test(spec)],

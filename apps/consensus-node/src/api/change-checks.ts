@@ -31,7 +31,7 @@ export const mayChangeTable = ({ category, value }: Pick<Request, 'category' | '
   (category === 'state' && Buffer.from(value.buffer, value.byteOffset, value.length).includes(APPROVAL));
 
 /**
- * Refuses changes after which too few members could vote (Spec §7.12). It runs before a request is submitted, and never
+ * Refuses changes after which too few members could vote (Spec §7.14). It runs before a request is submitted, and never
  * during execution, because members may see different nodes running. All methods throw ApiErrors.
  */
 export class ChangeChecks {

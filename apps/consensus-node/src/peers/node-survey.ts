@@ -20,7 +20,7 @@ export const askHealth =
     askMembers(bus, swarm)('health', {}, { node, timeoutMs: SURVEY_TIMEOUT_MS });
 
 /**
- * Finds out which nodes run now, with which keys and which release (Spec §7.12). It asks the nodes, because heartbeats
+ * Finds out which nodes run now, with which keys and which release (Spec §7.14). It asks the nodes, because heartbeats
  * name no release and no unused key, and because their absence is noticed only after some seconds.
  */
 export class NodeSurvey {

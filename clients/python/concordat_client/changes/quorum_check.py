@@ -1,4 +1,4 @@
-"""Asks the members who could vote after a change of the member table (specification 7.12)."""
+"""Asks the members who could vote after a change of the member table (specification 7.14)."""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@ import routes from './routes.json';
 
 /** The header that carries the approvals of a membership change, over both HTTP and NATS (Spec §7.9). */
 export const SIGNATURE_HEADER = 'Concordat-Signature';
-/** The metadata with which a signed change of the member table says that members must not check its quorum (Spec §7.12). */
+/** The metadata with which a signed change of the member table says that members must not check its quorum (Spec §7.14). */
 export const CHECKED_METADATA = '{"quorum_checked":true}';
 /** The end of the message of WOULD_LOSE_QUORUM. */
 export const FORCE_ADVICE =

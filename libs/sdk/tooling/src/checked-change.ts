@@ -19,7 +19,7 @@ export interface CheckedChange {
 export type SendChange = (member: HttpApi, fields: { readonly force?: true }) => Promise<ChangeState>;
 
 /**
- * Asks the members who could vote after a change, and then sends it (Spec §7.12). If one member refuses a change that the
+ * Asks the members who could vote after a change, and then sends it (Spec §7.14). If one member refuses a change that the
  * majority has passed, the next member gets it. Rejects with a CliError on failure.
  */
 export async function sendChecked(

@@ -25,6 +25,7 @@ import {
 import { type Command } from 'commander';
 import { accessOf, brokerUrlOf } from '../../discovery/broker';
 import { folderOption, PartOption } from '../../discovery/parts';
+import { warnOfQuorum } from '../../changes/approve-change';
 import { printRequest } from '../membership/change-request';
 import { subjectToken } from '../../arguments/options';
 import { memberUrlOf, serverOption, tokenOf, type ServerOptions, type Session } from '../../session';
@@ -70,6 +71,7 @@ async function addDetached({ data, nodeId }: AddOptions, session: Session): Prom
   try {
     const added = await control.add(nodeId);
     const { node_id: node, url, epoch } = added;
+    warnOfQuorum(added, session);
     session.output.result(
       { event: 'ready', ...added },
       () =>
@@ -121,7 +123,11 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
     const change = { kind: 'join', ...(await requester.proven(node, readMemberKey(memberFiles.keyFile))) } as const;
     const code = await requester.submit<ExitCode>({
       build: () => change,
-      approve: () => operators.approve(change).then(() => EXIT.done),
+      approve: async () => {
+        await operators.approve(change);
+        warnOfQuorum(operators, session);
+        return EXIT.done;
+      },
       awaitRequest: (sent) => printRequest(sent, true, session),
     });
     if (code !== EXIT.done) return code;

@@ -66,7 +66,7 @@ function whyNotVoting(member: Member, protocol: number, report: NodeReport | und
 }
 
 /**
- * Determines who could vote under the member table that a change results in (Spec §7.12). A node's report affects only
+ * Determines who could vote under the member table that a change results in (Spec §7.14). A node's report affects only
  * its own vote, so a node that the change removes or isolates has no influence on the result.
  */
 export function checkQuorumAfter(after: EpochTable, reports: ReadonlyMap<string, NodeReport>): QuorumCheck {

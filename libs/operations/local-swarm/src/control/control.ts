@@ -37,7 +37,13 @@ const addition = z.strictObject({ add: z.string().nullable() });
 export type Detours = z.input<typeof detourRequest>['detours'];
 const refusal = z.strictObject({ error: z.string() });
 const answer = z.union([refusal, z.strictObject({ nats_url: z.string() })]);
-const added = z.strictObject({ node_id: z.string(), epoch: z.number(), url: z.string(), pid: z.number().nullable() });
+const added = z.strictObject({
+  node_id: z.string(),
+  epoch: z.number(),
+  url: z.string(),
+  pid: z.number().nullable(),
+  warning: z.string().optional(),
+});
 const replaced = z.strictObject({ node_id: z.string(), epoch: z.number(), old_files: z.string() });
 
 /** The operations that the control socket can perform on a local swarm. */

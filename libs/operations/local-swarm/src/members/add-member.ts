@@ -19,6 +19,8 @@ export interface Added {
   readonly epoch: number;
   readonly url: string;
   readonly pid: number | null;
+  /** Set if the swarm tolerates no further failure. */
+  readonly warning?: string | undefined;
 }
 
 /**
@@ -71,7 +73,13 @@ export async function addMember(wanted: string | undefined, { swarm, state, toke
     isAsked = true;
     const epoch = await operators.changeMember({ kind: 'join', ...proof });
     await untilItVotes(member);
-    return { node_id: paths.nodeId, epoch, url: member.url, pid: member.process.pid ?? null };
+    return {
+      node_id: paths.nodeId,
+      epoch,
+      url: member.url,
+      pid: member.process.pid ?? null,
+      warning: operators.warning,
+    };
   } catch (thrown) {
     if (!isAsked) await swarm.drop(member);
     throw thrown;

@@ -29,6 +29,8 @@ export class LocalOperators {
   /** Signs with the first key. That is enough only if `threshold` is 1. */
   readonly requester: ChangeRequester;
   readonly threshold: number;
+  /** The members' warning about the quorum after the last change, if they had one. */
+  warning: string | undefined;
   private readonly keyFiles: readonly string[];
 
   /** Throws a CliError if the directory has fewer keys of the table's operators than the threshold. */
@@ -68,7 +70,8 @@ export class LocalOperators {
       build: () => requested,
       approve: () => this.approve(requested),
       awaitRequest: async (sent) => {
-        const { status, effective_epoch: epoch = 0 } = await sent;
+        const { status, effective_epoch: epoch = 0, warning } = await sent;
+        this.warning = warning;
         if (status === 'effective') return epoch;
         throw notEffective(requested.kind, status);
       },
@@ -87,6 +90,7 @@ export class LocalOperators {
       });
       try {
         const outcome = await client.changes.approve(change, { timeoutMs: CHANGE_TIMEOUT_MS });
+        this.warning = outcome.warning;
         if (outcome.status === 'applied') return (outcome.result as { effective_epoch: number }).effective_epoch;
       } catch (thrown) {
         const code = thrown instanceof StateError ? thrown.code : 'NOT_EFFECTIVE';

@@ -21,7 +21,7 @@ function isUnknownOperation(failure: unknown): boolean {
 }
 
 /**
- * Combines the responses of several members to `check_change` (Spec §7.12). The majority decides, and a tie lets the change
+ * Combines the responses of several members to `check_change` (Spec §7.14). The majority decides, and a tie lets the change
  * pass, so that a faulty member cannot block its own removal. If no member has a verdict, this rejects with the first
  * failure, unless a member's release has no such check.
  */

@@ -173,7 +173,7 @@ export class SwarmChanges {
       if (change.kind === 'terms') yield JSON.parse(change.value) as WatchedChange;
   }
 
-  /** Asks all members who could vote after a change, and resolves with their warning (Spec §7.12). */
+  /** Asks all members who could vote after a change, and resolves with their warning (Spec §7.14). */
   private async checkQuorum(change: TableChange, force: boolean, limits: CallLimits): Promise<string | null> {
     const { link } = this.parts.channel.members;
     const options = { signal: limits.signal, timeoutMs: Math.ceil(Math.min(ANSWER_MS, leftMs(limits) / 2)) };
