@@ -39,7 +39,7 @@ const ROWS = [
     'silent-member-counts',
     'A member whose signed messages do not arrive does not count.',
     'node/peers/node-survey',
-    'this.isSilent(node)',
+    'await this.staysSilent(node)',
     'false',
     CHECKS,
   ],

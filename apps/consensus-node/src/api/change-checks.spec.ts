@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { CHECKED_METADATA } from '@concordat/api';
 import { type KeyPair, signatureSuite } from '@concordat/crypto';
 import {
@@ -55,6 +56,15 @@ describe('who could vote after a change', () => {
     member.reachable = [0, 2];
     member.healthOf = { n3: { public_keys: [toBase64Url(MEMBER_KEYS[3]!.publicKey)] } };
     expect((await checks.preview({ change: SCORE })).warning).toContain('n3 sends no signed messages');
+  });
+
+  it('includes a member that has just started, once its first message arrives', async () => {
+    member.reachable = [0, 2];
+    member.healthOf = { n3: { public_keys: [toBase64Url(MEMBER_KEYS[3]!.publicKey)] } };
+    const checking = checks.preview({ change: SCORE });
+    await nextTurn();
+    member.reachable = [0, 2, 3];
+    expect((await checking).warning).toBeNull();
   });
 
   it('includes a replaced member that waits for its new key', async () => {

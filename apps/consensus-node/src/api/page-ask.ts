@@ -6,6 +6,7 @@ import { type PageAsk, parsed } from '@concordat/service';
 import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
+import { ChangeChecks } from './change-checks';
 import { ClientViews } from './client-views';
 import { LogHeadsApi } from './log-heads-api';
 import { NodeApi } from './node-api';
@@ -28,6 +29,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
   const [state, views] = [new StateApi(member), new StateViews(member)];
   const [tickets, attested] = [new TicketsApi(member, state), new AttestedApi(member, api)];
   const clients = new ClientViews(member);
+  const checks = new ChangeChecks(member);
   const own: Partial<Record<ApiEndpoint, (question: object) => unknown>> = {
     'cluster.status': () => clusterStatusAnswer(member, UNFILTERED),
     'cluster.log-heads': () => heads.list(),
@@ -39,7 +41,10 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     'state.list': (question) => state.read('list', parsed(OPERATIONS.list_keys.request, question), UNFILTERED),
     'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question), UNFILTERED),
     'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question), UNFILTERED),
-    'state.changes': (question) => views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),
+    'state.changes': (question) =>
+      'change' in question
+        ? checks.preview(parsed(OPERATIONS.check_change.request, question))
+        : views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),
     'state.client-lookup': (question) => clients.get(parsed(OPERATIONS.get_clients.request, question)),
     'state.submit': (question) =>
       attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write', UNFILTERED),

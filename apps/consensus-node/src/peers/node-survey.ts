@@ -1,8 +1,9 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { OPERATIONS } from '@concordat/api';
 import { askMembers } from '@concordat/client';
 import { type NodeReport } from '@concordat/consensus';
 import { type Bus } from '@concordat/nats';
-import { fromBase64Url, getOrInsert, type NodeId, PROTOCOL_VERSION } from '@concordat/protocol';
+import { equalBytes, fromBase64Url, getOrInsert, type NodeId, PROTOCOL_VERSION } from '@concordat/protocol';
 import { type KeyringPort, type StatusPort } from '../member/member-port';
 
 /** Requests a node's health. Rejects if the node does not respond. The response is not validated. */
@@ -10,6 +11,9 @@ export type AskHealth = (node: NodeId) => Promise<unknown>;
 
 /** A node that takes longer counts as not running. Clients wait longer for the result of a check. */
 export const SURVEY_TIMEOUT_MS = 2_000;
+
+/** How often, and at which interval, a check looks for the first message of a member that has just started or joined. */
+const SILENCE = { looks: 20, intervalMs: 50 };
 
 const surveyed = OPERATIONS.get_health.answer.pick({ status: true, swarm_id: true, protocol: true, public_keys: true });
 
@@ -47,10 +51,15 @@ export class NodeSurvey {
     const report = await getOrInsert(this.open, node, () => this.request(node).finally(() => this.open.delete(node)));
     if ('unavailable' in report || listed === undefined) return report;
     // A node that has the listed key, but whose signed messages do not arrive, will not be heard after the change either.
-    const hasListedKey =
-      !report.listsAllKeys || report.publicKeys.some((key) => Buffer.compare(key, listed.publicKey) === 0);
-    if (hasListedKey && !listed.isolated && this.isSilent(node)) return { unavailable: 'sends no signed messages' };
+    const hasListedKey = !report.listsAllKeys || report.publicKeys.some((key) => equalBytes(key, listed.publicKey));
+    if (hasListedKey && !listed.isolated && (await this.staysSilent(node)))
+      return { unavailable: 'sends no signed messages' };
     return report.listsAllKeys ? report : { ...report, publicKeys: [listed.publicKey] };
+  }
+
+  private async staysSilent(node: NodeId): Promise<boolean> {
+    for (let looks = 0; looks < SILENCE.looks && this.isSilent(node); looks++) await delay(SILENCE.intervalMs);
+    return this.isSilent(node);
   }
 
   private isSilent(node: NodeId): boolean {
