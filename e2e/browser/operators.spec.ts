@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type OperatorChange, type SwarmClient } from '@concordat/client';
-import { createKeyFile } from '@concordat/crypto';
-import { proveMemberKey, readGenesisFile, readMemberKey } from '@concordat/tooling';
 import { type Browser } from 'playwright-core';
+import { concordat } from '../src/testing/command-line';
 import { LocalUp } from '../src/testing/local-up';
-import { untilGuardIsHealthy } from '../src/testing/operator-commands';
+import { PENDING, untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { expectAccessible, PICTURES } from './live-page';
 
@@ -61,9 +60,10 @@ describe('the Operators view of the web dashboard', () => {
 
   it('says which change would cost the quorum, and how to approve it anyway', async () => {
     const keyFile = join(up.folder, 'newcomer.json');
-    createKeyFile(keyFile, 'ed25519');
-    const proof = proveMemberKey(readGenesisFile(join(up.folder, 'genesis.json')), 'node-1', readMemberKey(keyFile));
-    const { id } = await first.changes.approve({ kind: 'join', ...proof }, { force: true });
+    await concordat('setup', 'key', keyFile);
+    const joining = ['member', 'join', '--node-id', 'node-1', '--key', keyFile, '--swarm', up.folder];
+    expect(await concordat(...joining, '--force')).toMatchObject({ exitCode: PENDING });
+    const { id } = (await first.changes.list()).changes[0]!;
     const page = await new PageOpener(browser).open(`${up.urlOf('node-0')}/?view=operators`);
     const alert = page.getByRole('region', { name: 'Pending changes' }).getByRole('alert');
     expect(await alert.innerText()).toMatch(

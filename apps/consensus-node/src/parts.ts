@@ -11,7 +11,7 @@ export { buildGateway } from './member/build-gateway';
 export { createRuntime, type MemberRuntime } from './member/epoch-runtime';
 export { type MemberPort } from './member/member-port';
 export { processMemory } from './member/memory-budget';
-export { NodeSurvey } from './peers/node-survey';
+export { NodeSurvey } from './member/node-survey';
 export { createOrder, type OrderRequest } from './requests/order-request';
 export { EpochConfirmations } from './state/epoch-confirmations';
 export { KeepAlives } from './state/keep-alives';

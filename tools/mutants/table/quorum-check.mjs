@@ -38,7 +38,7 @@ const ROWS = [
   [
     'silent-member-counts',
     'A member whose signed messages do not arrive does not count.',
-    'node/peers/node-survey',
+    'node/member/node-survey',
     'await this.staysSilent(node)',
     'false',
     CHECKS,

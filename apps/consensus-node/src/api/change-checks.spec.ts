@@ -11,7 +11,7 @@ import {
   utf8Bytes,
 } from '@concordat/protocol';
 import { encodeStateRequest } from '@concordat/shared-state';
-import { NodeSurvey } from '../peers/node-survey';
+import { NodeSurvey } from '../member/node-survey';
 import { approvalBy, proven } from '../testing/changes';
 import { FakeMember, MEMBER_KEYS, OPERATOR } from '../testing/fake-member';
 import { ChangeChecks, CHECKED_REQUESTS_MAX } from './change-checks';

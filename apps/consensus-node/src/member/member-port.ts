@@ -1,4 +1,4 @@
-import { type ReplicaState } from '@concordat/consensus';
+import { type NodeReport, type ReplicaState } from '@concordat/consensus';
 import { type Evidence } from '@concordat/evidence';
 import type { LogHeadsView } from '@concordat/modules';
 import {
@@ -33,7 +33,6 @@ import { type LiveEvents } from '../events/live-events';
 import { type MemberDisk } from '../disk/member-disk';
 import { type TicketForecast } from '@concordat/shared-state';
 import { type MemoryBounds } from './memory-budget';
-import { type NodeSurvey } from '../peers/node-survey';
 import { type AskOrchestrator } from '../requests/ask-orchestrator';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
@@ -132,7 +131,10 @@ export interface KeyringPort {
 
 /** The processes of the other nodes. */
 export interface SurveyPort {
-  readonly survey: Pick<NodeSurvey, 'reportsOf'>;
+  readonly survey: {
+    /** Returns which of these nodes run now, with which keys and which release. Never rejects. */
+    reportsOf(nodes: readonly NodeId[]): Promise<ReadonlyMap<string, NodeReport>>;
+  };
 }
 
 /** The limits on callers' work. */

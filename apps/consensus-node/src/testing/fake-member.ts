@@ -40,7 +40,7 @@ import { MemberLoad } from '../load/member-load';
 import { checkDiskOf } from '../member/build-disk';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
-import { NodeSurvey } from '../peers/node-survey';
+import { NodeSurvey } from '../member/node-survey';
 import { askOrchestrator } from '../requests/ask-orchestrator';
 import { EpochConfirmations } from '../state/epoch-confirmations';
 import { FakeReaders } from './fake-readers';

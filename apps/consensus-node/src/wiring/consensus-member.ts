@@ -25,7 +25,7 @@ import { processMemory } from '../member/memory-budget';
 import { createRelay } from '../member/network-port';
 import { QuotaWatch } from '../member/quota-watch';
 import { sampleMetrics } from '../member/sample-metrics';
-import { askHealth, NodeSurvey } from '../peers/node-survey';
+import { askHealth, NodeSurvey } from '../member/node-survey';
 import { askOrchestrator } from '../requests/ask-orchestrator';
 import { askValidator } from '../requests/ask-validator';
 import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';

@@ -1,4 +1,5 @@
 import { sendChecked } from './checked-change';
+import { type CliError } from './errors';
 import { HttpApi } from './http-api';
 import { FakeServer, type Routes } from './testing';
 
@@ -32,7 +33,7 @@ async function send(kinds: readonly (keyof typeof MEMBERS)[], force: boolean) {
     (api, fields) => api.call('remove_member', { node_id: 'n3', ...fields }),
   ).then(
     ({ status }) => status,
-    (thrown: { code: string }) => thrown.code,
+    (thrown: unknown) => (thrown as CliError).code,
   );
   return [
     outcome,

@@ -4,13 +4,13 @@ import { askMembers } from '@concordat/client';
 import { type NodeReport } from '@concordat/consensus';
 import { type Bus } from '@concordat/nats';
 import { equalBytes, fromBase64Url, getOrInsert, type NodeId, PROTOCOL_VERSION } from '@concordat/protocol';
-import { type KeyringPort, type StatusPort } from '../member/member-port';
+import { type KeyringPort, type StatusPort } from './member-port';
 
 /** Requests a node's health. Rejects if the node does not respond. The response is not validated. */
 export type AskHealth = (node: NodeId) => Promise<unknown>;
 
 /** A node that takes longer counts as not running. Clients wait longer for the result of a check. */
-export const SURVEY_TIMEOUT_MS = 2_000;
+const SURVEY_TIMEOUT_MS = 2_000;
 
 /** How often, and at which interval, a check looks for the first message of a member that has just started or joined. */
 const SILENCE = { looks: 20, intervalMs: 50 };
