@@ -67,7 +67,7 @@ describe('the Operators view of the web dashboard', () => {
     const page = await new PageOpener(browser).open(`${up.urlOf('node-0')}/?view=operators`);
     const alert = page.getByRole('region', { name: 'Pending changes' }).getByRole('alert');
     expect(await alert.innerText()).toMatch(
-      new RegExp(`would stop the swarm.*node-1 does not respond.*approve ${id} --force`),
+      new RegExp(`would stop the swarm.*node-1 does not respond.*approve ${id} --force`, 's'),
     );
     if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, 'page-lost-quorum.png') });
     await expectAccessible(page);
