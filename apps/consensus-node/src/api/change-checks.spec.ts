@@ -11,6 +11,7 @@ import {
   utf8Bytes,
 } from '@concordat/protocol';
 import { encodeStateRequest } from '@concordat/shared-state';
+import { createJob } from '../load/member-load';
 import { NodeSurvey } from '../member/node-survey';
 import { approvalBy, proven } from '../testing/changes';
 import { FakeMember, MEMBER_KEYS, OPERATOR } from '../testing/fake-member';
@@ -133,6 +134,17 @@ describe('while one of four members is down', () => {
     for (const request of [system, approvalOf(ISOLATION)])
       await expect(checks.admitRequests([approvalOf(SCORE), request])).rejects.toMatchObject(REFUSED);
     await checks.admitRequests([approvalOf(SCORE), approvalOf(ISOLATION, CHECKED_METADATA)]);
+  });
+
+  it('continues a checked call at the expense of its caller', async () => {
+    const job = createJob('submit_state', 'normal', { party: 'n1', client: 'payer', instance: '' });
+    const { survey } = new FakeMember();
+    jest
+      .spyOn(member.survey, 'reportsOf')
+      .mockImplementation((nodes) => nextTurn().then(() => survey.reportsOf(nodes)));
+    await member.load.thread.enter(job);
+    await checks.admitRequests([approvalOf(SCORE)]);
+    expect(member.load.job.flow).toEqual(job.flow);
   });
 
   it('checks a limited number of changes in one envelope', async () => {

@@ -18,7 +18,8 @@ import {
 } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
 import { isFailure, isTableChange, readStateRequest } from '@concordat/shared-state';
-import { type StatusPort, type SurveyPort } from '../member/member-port';
+import { QUEUE_WAIT_MS } from '../load/member-load';
+import { type LoadPort, type StatusPort, type SurveyPort } from '../member/member-port';
 
 const CHECKED = utf8Bytes(CHECKED_METADATA);
 /** An envelope's signature is verified only later, so the work for one envelope must be small. */
@@ -35,7 +36,7 @@ export const mayChangeTable = ({ category, value }: Pick<Request, 'category' | '
  * during execution, because members may see different nodes running. All methods throw ApiErrors.
  */
 export class ChangeChecks {
-  constructor(private readonly member: StatusPort & SurveyPort) {}
+  constructor(private readonly member: StatusPort & SurveyPort & LoadPort) {}
 
   /** Checks a change without submitting it. */
   async preview({ change }: InputOf<'check_change'>): Promise<AnswerOf<'check_change'>> {
@@ -93,7 +94,11 @@ export class ChangeChecks {
     const after = tableAfterChange(member.state().next ?? member.committee.table, change);
     if (isRefusal(after)) return undefined;
     const nodes = after.members.filter(({ isolated }) => !isolated).map(({ nodeId }) => nodeId);
-    return checkQuorumAfter(after, await member.survey.reportsOf(nodes));
+    const { flow } = member.load.job;
+    const reports = await member.survey.reportsOf(nodes);
+    // The call goes on at its caller's expense. The time that it has waited for the nodes does not count as time in a queue.
+    await member.load.thread.resume({ flow, refuseAtMs: performance.now() + QUEUE_WAIT_MS.normal });
+    return checkQuorumAfter(after, reports);
   }
 
   /** A guard has no operator's key. It submits the isolations and releases that the members have approved. */
