@@ -10,12 +10,12 @@ from typing import Any, cast
 
 from ..answers import Json
 from ..state.errors import refusal
+from ..state.quorum_check import is_table_change
 from ..state.requests import TIMEOUT_SECONDS, check_integer, check_seconds, request_of
 from ..state.session import POLL_SECONDS, Session
 from ..state.signed import SMALLEST_READ
 from .answers import AppliedOutcome, ChangeApproval, ChangeDraft, ChangeList, FoundChange, PendingOutcome, WatchedChange
 from .approvals import LIFE_SECONDS, LIFE_SECONDS_MAX, checked_outcome, draft_of, sign_approval, sign_withdrawal
-from .quorum_check import is_table_change
 
 # An id that no change has. Reading it returns only the current revision.
 NO_CHANGE = "0" * 64

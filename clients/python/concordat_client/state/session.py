@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
 
 from ..answers import Json
-from ..changes.quorum_check import majority_verdict
 from ..ed25519 import Key
 from ..epochs import Epoch, swarm_id_of
 from ..errors import FalseProof, SwarmError, VerificationError, must
@@ -31,6 +30,7 @@ from .errors import check_reached, client_closed, refusal
 from .key_check import KeyCheck
 from .key_proof import check_newest, proven_key
 from .leases import Leases
+from .quorum_check import majority_verdict
 from .readers import reader_field
 from .requests import check_seconds
 from .signed import SMALLEST_READ, SignedRequests

@@ -11,7 +11,6 @@ from typing import Any
 from ..answers import Json
 from ..batching import OVERHEAD_BYTES
 from ..changes.approvals import approve_request
-from ..changes.quorum_check import CHECKED_METADATA, is_table_change
 from ..deadlines import renewed_deadline
 from ..delegation import delegation
 from ..ed25519 import Key
@@ -38,6 +37,7 @@ from .errors import StateError, unknown_outcome
 from .failures import state_error_of, without_unsigned_message
 from .keep_alives import KEEP_ALIVE_SECONDS, KeepAlives
 from .operations import READS, RESERVED, UNORDERED_READS
+from .quorum_check import CHECKED_METADATA, is_table_change
 from .quorum_reads import QuorumReads
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
 
