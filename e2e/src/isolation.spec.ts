@@ -130,15 +130,19 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
     return leaders;
   }
 
-  /** Returns the members that propose during several HotStuff leader rotations. */
+  /** Returns the successive HotStuff leaders of one rotation. */
   async function proposers(): Promise<string[]> {
     const leaders: string[] = [];
     bus.subscribe(subjectsOf('e2e').allConsensus, (_, subject) => {
       const [, , , sender = '', kind] = subject.split('.');
-      if (kind === 'proposal') leaders.push(sender);
+      if (kind === 'proposal' && sender !== leaders.at(-1)) leaders.push(sender);
     });
     await bus.flush();
-    for (let n = 0; n < 8; n++) await swarm.member(n % 3).decide(n);
+    const hasRotated = async (): Promise<boolean> => {
+      await swarm.member(0).decide('lead me');
+      return new Set(leaders).size < leaders.length;
+    };
+    await until('a member leads again', hasRotated, 90_000);
     return leaders;
   }
 

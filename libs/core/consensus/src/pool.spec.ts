@@ -52,7 +52,7 @@ describe('the mempool of signed request bundles', () => {
     const missed = (index: number): void => {
       const envelope = envelopeOf(`flood${String(index)}`, { count: 10 });
       pool.admit(envelope, other);
-      pool.expedite(envelope.id);
+      pool.expedite(envelope.id, other);
     };
     pool.admit(envelopeOf('waits'), self);
     for (let i = 0; i < 20; i++) missed(i);
@@ -67,7 +67,7 @@ describe('the mempool of signed request bundles', () => {
     for (let i = 0; i < 20; i++) large.admit(envelopeOf(`large${String(i)}`, { count: 10 }), other);
     const overdue = envelopeOf('overdue');
     large.admit(overdue, self);
-    large.expedite(overdue.id);
+    large.expedite(overdue.id, other);
     expect([1, 2, 3].flatMap((at) => large.take(at as Sequence, 10, 1 << 20).map(name))).toContain('overdue');
   });
 
@@ -174,6 +174,14 @@ describe("a batch while one member's backlog exceeds it", () => {
   it("has another member's envelope even if the member with the backlog relayed it first", () => {
     const pool = floodedPool(1);
     for (const origin of [other, self]) pool.admit(envelopeOf('honest'), origin);
+    expect(batchesUntilServed(pool)).toBe(0);
+  });
+
+  it.each([[[self]], [[other, self]]])("has a member's own envelope before those fetched from %j", (suppliers) => {
+    const pool = new Pool({ envelopesMax: 1_000, bytesMax: 1 << 20, members: 2 });
+    for (let index = 0; index < 40; index++)
+      for (const supplier of suppliers) pool.admit(envelopeOf(`planted ${String(index)}`), supplier, true);
+    pool.admit(envelopeOf('honest'), self);
     expect(batchesUntilServed(pool)).toBe(0);
   });
 });

@@ -18,6 +18,7 @@ interface Entry {
   readonly priority: number;
   /** The member from which the envelope came. Undefined if the envelope arrived inside a proposal. */
   readonly origin: MemberIndex | undefined;
+  readonly backlog: Backlog;
   /** The other members that have relayed the envelope. It belongs to their backlogs too. */
   alsoFrom?: Set<MemberIndex>;
   /** The sequence at which the envelope was last proposed in the current view. Undefined if it is not proposed. */
@@ -53,8 +54,8 @@ const OLDEST_SHARE = 4;
 /** The fraction of a batch in which the members' backlogs are served in turn, if they do not all fit. */
 const FAIR_SHARE = 1 / 2;
 
-/** Identifies a backlog: that of a member, the overdue envelopes, or those from proposals that failed. */
-type Backlog = MemberIndex | 'overdue' | 'proposals';
+/** Identifies a backlog: that of a member, the overdue envelopes, or those from a FETCH or a failed proposal. */
+type Backlog = MemberIndex | 'overdue' | 'unrelayed';
 
 /**
  * The envelopes that this member has accepted and not yet executed, in order of arrival. Both engines fill their
@@ -69,8 +70,8 @@ export class Pool {
   private readonly common = new Set<Digest>();
   /** The envelopes that are not yet proposed: one queue per priority, each in order of arrival. */
   private readonly unproposed: readonly Map<Digest, Entry>[] = PRIORITIES.map(() => new Map<Digest, Entry>());
-  /** The envelopes for which another member has waited a long time. They form a backlog of their own. */
-  private readonly overdue = new Map<Digest, Entry>();
+  /** The envelope for which each other member has waited longest. These envelopes form a backlog of their own. */
+  private readonly overdue = new Map<MemberIndex, Digest>();
   private readonly shares = new Map<MemberIndex, Share>();
   private readonly fairOrder = new FairOrder<Backlog>();
   private heldBytes = 0;
@@ -113,13 +114,14 @@ export class Pool {
 
   /**
    * Adds an envelope from the member `origin`. Returns a rejection if the envelope is already in the pool or the
-   * member's share is full.
+   * member's share is full. A fetched envelope does not join that member's backlog, because a faulty member could then
+   * delay an honest member's clients by relaying envelopes only to that member.
    */
-  admit(envelope: Authentic, origin: MemberIndex): Rejection | undefined {
+  admit(envelope: Authentic, origin: MemberIndex, isFetched = false): Rejection | undefined {
     const known = this.entries.get(envelope.id);
     if (known !== undefined) {
       // Otherwise a faulty member could put an honest member's envelope behind its own backlog, by relaying it first.
-      if (known.origin !== origin) (known.alsoFrom ??= new Set()).add(origin);
+      if (!isFetched && known.backlog !== origin) (known.alsoFrom ??= new Set()).add(origin);
       return reject('redundant', 'the envelope is already in the pool');
     }
     const { envelopesMax, bytesMax, members } = this.limits;
@@ -135,7 +137,7 @@ export class Pool {
         `the part of the request pool that is reserved for member ${String(origin)} is full (${held})`,
       );
     }
-    this.insert(envelope, origin);
+    this.insert(envelope, origin, isFetched);
     return undefined;
   }
 
@@ -149,12 +151,11 @@ export class Pool {
   }
 
   /**
-   * Gives an envelope priority in the next batches. Call this when another member has waited a long time for the
-   * envelope, because that member's progress timer is running.
+   * Gives priority to the envelope for which a member's progress timer runs, even if it arrives here later. A faulty
+   * member can relay an envelope to the backups alone, or to the leader behind a long backlog.
    */
-  expedite(id: Digest): void {
-    const entry = this.entries.get(id);
-    if (entry !== undefined && entry.proposedAt === undefined) this.overdue.set(id, entry);
+  expedite(id: Digest, member: MemberIndex): void {
+    this.overdue.set(member, id);
   }
 
   /**
@@ -310,26 +311,30 @@ export class Pool {
   /** Returns the envelopes that are not yet proposed, by backlog and oldest first. */
   private backlogs(): Map<Backlog, Entry[]> {
     const backlogs = new Map<Backlog, Entry[]>();
-    if (this.overdue.size > 0) backlogs.set('overdue', [...this.overdue.values()]);
     const add = (key: Backlog, entry: Entry): void => {
       const backlog = backlogs.get(key);
       if (backlog === undefined) backlogs.set(key, [entry]);
       else backlog.push(entry);
     };
+    for (const id of new Set(this.overdue.values())) {
+      const entry = this.entries.get(id);
+      if (entry !== undefined && entry.proposedAt === undefined) add('overdue', entry);
+    }
     for (const entry of this.entries.values()) {
       if (entry.proposedAt !== undefined) continue;
-      add(entry.origin ?? 'proposals', entry);
+      add(entry.backlog, entry);
       entry.alsoFrom?.forEach((member) => add(member, entry));
     }
     return backlogs;
   }
 
-  private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {
+  private insert(envelope: Envelope, origin: MemberIndex | undefined, isFetched = false): Entry {
     const { priority } = envelope.summary;
     const entry: Entry = {
       envelope,
       priority,
       origin,
+      backlog: origin === undefined || isFetched ? 'unrelayed' : origin,
       proposedAt: undefined,
       lastProposedAt: undefined,
       addedAt: this.now,
@@ -364,7 +369,6 @@ export class Pool {
 
   /** Removes the entry from the queue of unproposed envelopes, if it is there. */
   private dequeue({ envelope, priority }: Entry): void {
-    this.overdue.delete(envelope.id);
     if (this.unproposed[priority]?.delete(envelope.id) !== true) return;
     this.unproposedRequests -= envelope.summary.count;
     this.unproposedBytes -= envelope.bytes.length;
