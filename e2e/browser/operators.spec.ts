@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type OperatorChange, type SwarmClient } from '@concordat/client';
 import { type Browser } from 'playwright-core';
+import { concordat } from '../src/testing/command-line';
 import { LocalUp } from '../src/testing/local-up';
-import { untilGuardIsHealthy } from '../src/testing/operator-commands';
+import { PENDING, untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { expectAccessible, PICTURES } from './live-page';
 
@@ -54,6 +55,23 @@ describe('the Operators view of the web dashboard', () => {
     await second.changes.approve(change);
     await pending.getByText('No change is waiting for approval.').waitFor();
     expect(opener.errors).toEqual([]);
+    await page.close();
+  });
+
+  it('says which change would cost the quorum, and how to approve it anyway', async () => {
+    const keyFile = join(up.folder, 'newcomer.json');
+    await concordat('setup', 'key', keyFile);
+    const joining = ['member', 'join', '--node-id', 'node-1', '--key', keyFile, '--swarm', up.folder];
+    expect(await concordat(...joining, '--force')).toMatchObject({ exitCode: PENDING });
+    const { id } = (await first.changes.list()).changes[0]!;
+    const page = await new PageOpener(browser).open(`${up.urlOf('node-0')}/?view=operators`);
+    const alert = page.getByRole('region', { name: 'Pending changes' }).getByRole('alert');
+    expect(await alert.innerText()).toMatch(
+      new RegExp(`would stop the swarm.*node-1 does not respond.*approve ${id} --force`, 's'),
+    );
+    if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, 'page-lost-quorum.png') });
+    await expectAccessible(page);
+    await first.changes.withdraw(id);
     await page.close();
   });
 

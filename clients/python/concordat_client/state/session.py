@@ -30,6 +30,7 @@ from .errors import check_reached, client_closed, refusal
 from .key_check import KeyCheck
 from .key_proof import check_newest, proven_key
 from .leases import Leases
+from .quorum_check import majority_verdict
 from .readers import reader_field
 from .requests import check_seconds
 from .signed import SMALLEST_READ, SignedRequests
@@ -158,6 +159,19 @@ class Session:
             needed = FIRST_PROTOCOL[feature]
             message = f"{subject} require protocol {needed}, but this swarm uses protocol {self.protocol}"
             raise refusal("CHANGE_REFUSED", f"{message}: see `concordat member upgrade`")
+
+    def check_quorum(self, change: Json, force: bool, timeout: float) -> str | None:
+        """Returns the members' warning about a change. Without `force`, raises if the change loses the quorum."""
+        check_seconds("timeout", timeout)
+        try:
+            loses_quorum, warning = majority_verdict(self._members, change, timeout)
+        except SwarmError:
+            if force:
+                return None
+            raise
+        if loses_quorum and not force:
+            raise refusal("WOULD_LOSE_QUORUM", f"{warning}: correct that first, or override this check with force=True")
+        return warning
 
     def read_any(self, name: str, fields: Json, at_least: int, timeout: float) -> Any:
         """Reads from one member, without verifying the response."""
