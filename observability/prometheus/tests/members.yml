@@ -247,3 +247,36 @@ tests:
       - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 8m
         exp_samples: []
+
+  - name: two of four members compute another state, and the others report it later
+    interval: 15s
+    input_series:
+      - {
+          series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n0", sides="n0 (0.5), n1 (0.5) versus n2 (0.6.0), n3 (0.6.0)"}',
+          values: '12345664x40',
+        }
+      - { series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n1"}', values: '0x15 stale' }
+      - {
+          series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n1", sides="n0 (0.5), n1 (0.5) versus n2 (0.6.0), n3 (0.6.0)"}',
+          values: '_x16 12345664x24',
+        }
+      - { series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n2"}', values: '0x15 stale' }
+      - {
+          series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n2", sides="n0 (0.5), n1 (0.5) versus n2 (0.6.0), n3 (0.6.0)"}',
+          values: '_x16 12345664x24',
+        }
+      - { series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n3"}', values: '0x15 stale' }
+      - {
+          series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n3", sides="n0 (0.5), n1 (0.5) versus n2 (0.6.0), n3 (0.6.0)"}',
+          values: '_x16 12345664x24',
+        }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: StatesDiffer, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: StatesDiffer
+        exp_alerts:
+          - exp_labels: { severity: critical, swarm: s, sides: 'n0 (0.5), n1 (0.5) versus n2 (0.6.0), n3 (0.6.0)' }
+            exp_annotations:
+              summary: 'The members of swarm s have different states after sequence 12345664'
+              description: 'No state has a quorum, and results since the last stable checkpoint may be wrong: n0 (0.5), n1 (0.5) versus n2 (0.6.0), n3 (0.6.0).'
+              runbook: https://concordat.example/docs/operating/alerts.md#statesdiffer

@@ -145,6 +145,7 @@ tests:
           series: 'consensus_members{swarm="s", service="consensus-node", node="n3", state="unreachable"}',
           values: '0x240',
         }
+      - { series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n0"}', values: '0x240' }
       - { series: 'consensus_failed_sequence{swarm="s", service="consensus-node", node="n0"}', values: '0x240' }
       - { series: 'consensus_ready{swarm="s", service="consensus-node", node="n0"}', values: '1x240' }
       - { series: 'consensus_ready{swarm="s", service="consensus-node", node="n1"}', values: '1x240' }

@@ -1,4 +1,4 @@
-import { type AnswerOf } from '@concordat/api';
+import { type AnswerOf, VERSION } from '@concordat/api';
 import { type ReplicaState } from '@concordat/consensus';
 import {
   type Committee,
@@ -72,6 +72,7 @@ export function healthAnswer(member: LogPort & DiagnosticsPort): AnswerOf<'get_h
     total_decisions: state.totalDecided,
     consensus_history_size: member.decisions.statistics.requests.decided,
     protocol: PROTOCOL_VERSION,
+    release: VERSION,
     not_voting_because: member.halt?.message ?? whyIdle(committee, ownView(swarm, nodeId)) ?? null,
     clock: member.clock(),
     time: member.now(),
@@ -111,8 +112,8 @@ export function clusterStatusAnswer(
     byzantine_nodes: swarm.byzantine.length,
     byzantine_threshold: committee.f,
     quorum: committee.quorumWeight,
-    can_tolerate_more_failures: swarm.canLoseOneMore,
-    consensus_possible: swarm.consensusPossible,
+    can_tolerate_more_failures: swarm.canLoseOneMore && swarm.split === undefined,
+    consensus_possible: swarm.consensusPossible && swarm.split === undefined,
     status: statusOf(member),
     problems: member.problems(),
     connectivity: connectivityAnswer(committee, swarm.connectivity),

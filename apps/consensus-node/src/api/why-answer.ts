@@ -9,6 +9,7 @@ import {
 } from '@concordat/gateway';
 import { millis } from '@concordat/protocol';
 import { type DiagnosticsPort, type TimePort } from '../member/member-port';
+import { splitReport } from '../member/split-report';
 
 const timerAnswer = (
   { timer, startedAt, lengthMs, runsOutInMs, isOwn }: AwaitedTimer,
@@ -48,9 +49,17 @@ function whyOf(found: Exclude<Found, PrunedRequest>, member: DiagnosticsPort): W
   });
 }
 
+/** Names a split first, also for a decided proposal whose result no stable checkpoint covers. */
+function withSplit(why: Why, member: DiagnosticsPort): Why {
+  const report = splitReport(member);
+  if (report === undefined || (why.status !== 'active' && (why.sequence ?? 0) <= member.state().stable)) return why;
+  // The usual advice, such as to wait or to propose again, does not help.
+  return { ...why, reasons: [report.reason, ...why.reasons], whatWouldHelp: [report.help] };
+}
+
 /** Builds the response of `explain_proposal` from this member's state. */
 export function whyAnswer(found: Exclude<Found, PrunedRequest>, member: DiagnosticsPort): AnswerOf<'explain_proposal'> {
-  const why = whyOf(found, member);
+  const why = withSplit(whyOf(found, member), member);
   return {
     proposal_id: found.proposalId,
     status: why.status,

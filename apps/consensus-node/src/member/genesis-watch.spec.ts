@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { utf8Bytes } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
-import { GenesisWatch, REQUEST_INTERVAL_MS } from './genesis-watch';
+import { GenesisWatch } from './genesis-watch';
+import { REQUEST_INTERVAL_MS } from './peer-health';
 import { explainUnready } from './unready';
 
 const OTHER = JSON.stringify({ swarm_id: 'ab'.repeat(32) });

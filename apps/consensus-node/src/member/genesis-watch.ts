@@ -1,11 +1,8 @@
 import { type Bus } from '@concordat/nats';
-import { subjectsOf, utf8Bytes, utf8Text } from '@concordat/protocol';
 import { type Problem } from '@concordat/service';
 import { type StatusPort } from './member-port';
+import { peerHealth, REQUEST_INTERVAL_MS } from './peer-health';
 
-/** How long a peer must be unreachable before the first request to it, and the interval between requests. */
-export const REQUEST_INTERVAL_MS = 3_000;
-const REQUEST_TIMEOUT_MS = 2_000;
 /** The maximum number of requests per periodic check. */
 const REQUESTS_MAX = 4;
 const SWARM_ID = /^[0-9a-f]{64}$/;
@@ -72,13 +69,9 @@ export class GenesisWatch {
   }
 
   private async request(node: string): Promise<Peer['finding']> {
-    const subject = subjectsOf(this.member.genesis.swarm).api('health', node);
-    try {
-      const { bytes } = await this.bus.request(subject, utf8Bytes('{}'), { timeoutMs: REQUEST_TIMEOUT_MS });
-      const { swarm_id: id } = JSON.parse(utf8Text(bytes)) as { readonly swarm_id?: unknown };
-      return typeof id === 'string' && SWARM_ID.test(id) && id !== this.member.swarmId ? 'mismatch' : 'responded';
-    } catch {
-      return 'silent';
-    }
+    const health = await peerHealth(this.bus, this.member.genesis.swarm, node);
+    if (health === undefined) return 'silent';
+    const id = health['swarm_id'];
+    return typeof id === 'string' && SWARM_ID.test(id) && id !== this.member.swarmId ? 'mismatch' : 'responded';
   }
 }

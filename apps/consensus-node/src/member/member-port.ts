@@ -216,6 +216,8 @@ export interface DiagnosticsPort extends StatusPort {
   readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;
   readonly memory: MemoryBounds;
   readonly quotas: { readonly room: TicketRoom | undefined };
+  /** The release of each member. Those of peers are known only while the members' states differ. */
+  readonly releases: { of(node: string): string | undefined };
   /** The nodes that have registered as observers. */
   readonly observers: Pick<ObserverList, 'all'>;
   /**

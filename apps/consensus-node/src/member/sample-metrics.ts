@@ -6,6 +6,7 @@ import { sharesOfMembers } from '@concordat/shared-state';
 import { type TrafficCounts } from '../telemetry/counts';
 import { type PhaseClock } from '../telemetry/phase-clock';
 import { type DiagnosticsPort, type LoadPort, type SharedStatePort } from './member-port';
+import { splitReport } from './split-report';
 import { logTimeAheadMs } from './time-problems';
 import { unreadyBecause } from './unready';
 
@@ -62,6 +63,10 @@ function sampleSwarm(metrics: NodeMetrics, member: SampledMember): void {
   metrics.engine.set(member.committee.table.engine, 1);
   metrics.ready.set(unreadyBecause(member).length === 0 ? 1 : 0);
   metrics.failedSequence.set(member.halt?.sequence ?? 0);
+  const report = splitReport(member);
+  const split = report?.kind === 'blocked' ? undefined : report;
+  metrics.splitSequence.reset();
+  metrics.splitSequence.set({ sides: split?.sidesText ?? '' }, split?.sequence ?? 0);
   metrics.faultMargin.set(faultMargin);
   metrics.behind.set(behind);
   for (const state of MEMBER_STATES) metrics.members.set(state, members.filter((each) => each.state === state).length);

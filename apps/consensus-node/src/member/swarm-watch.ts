@@ -54,7 +54,7 @@ export class SwarmWatch {
 
   /** Freezes the status of a member that exchanges no more messages. */
   halt(): void {
-    const alone = viewSwarm({ ...this.state(), peers: [] }, this.now(), this.options);
+    const alone = viewSwarm({ ...this.state(), peers: [], split: undefined }, this.now(), this.options);
     // A swarm's only member would still be a quorum.
     this.halted = { ...alone, health: 'halted', healthy: 0, reachesQuorum: false, consensusPossible: false };
     this.seen = undefined;

@@ -26,7 +26,7 @@ export const ownView = ({ members }: SwarmView, nodeId: string): MemberView | un
 
 /**
  * Returns the reasons why a member is not participating. The list is empty if the member votes, exchanges messages with
- * a quorum, and is not far behind.
+ * a quorum, is not far behind, and has no proof that honest members' states differ.
  *
  * Two kinds of member count as participating although they do not vote. The first is a member whose request for a view
  * change no other member joined: it votes again as soon as the others need it. The second is a member with a wrong
@@ -39,10 +39,14 @@ export function absentBecause(member: StatusPort): readonly string[] {
   const own = ownView(swarm, member.nodeId);
   const inTime = swarm.members.filter(({ state }) => state !== 'wrong-clock').map((view) => view.member);
   const isAlike = own?.state === 'wrong-clock' && !member.committee.isQuorum(inTime);
+  const { split } = swarm;
   const reasons = [
     member.willStop || member.isLeaving ? 'it is about to stop' : undefined,
     member.state().votes ? undefined : 'it has no vote in this epoch',
     swarm.reachesQuorum ? undefined : 'it cannot exchange messages with a quorum',
+    split === undefined || split.kind === 'blocked'
+      ? undefined
+      : `the members report different states after sequence ${split.sequence}`,
     own && !isAlike ? WHY[own.state](own) : undefined,
   ];
   return reasons.filter((reason) => reason !== undefined);

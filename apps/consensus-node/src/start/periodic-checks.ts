@@ -5,10 +5,12 @@ import { type NodeMetrics } from '@concordat/telemetry';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
+import { byzantineProblems } from '../member/byzantine-problems';
 import { GenesisWatch } from '../member/genesis-watch';
 import { ExpiryWatch } from '../member/expiry-watch';
 import { memoryProblems } from '../member/memory-budget';
 import { PolicyWatch } from '../member/policy-watch';
+import { splitProblems } from '../member/split-report';
 import { timeProblems } from '../member/time-problems';
 import { absentBecause } from '../member/unready';
 import { ConsensusMember } from '../wiring/consensus-member';
@@ -51,6 +53,8 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
         ? this.genesisWatch.problems()
         : [{ code: 'execution_failed', message: member.halt.message }],
     );
+    problems.add(() => splitProblems(member));
+    problems.add(() => byzantineProblems(member));
     problems.add(() => this.expiryWatch.problems());
     metrics.sampleBeforeScrape(() => metrics.shares.clientsExpiring.set(this.expiryWatch.count));
     problems.add(() => this.policyWatch.problems());

@@ -167,6 +167,8 @@ export class FakeMember implements MemberPort {
   /** For each reachable peer, the members that this peer reports as unreachable. */
   missing: Readonly<Record<number, readonly number[]>> = {};
   proven: number[] = [];
+  split: ReplicaState['split'];
+  releases: MemberPort['releases'] = { of: () => undefined };
   /** The stored evidence. */
   readonly proofs: Evidence[] = [];
   /** If set, the pool rejects new envelopes with this rejection. */
@@ -334,6 +336,7 @@ export class FakeMember implements MemberPort {
       poolBytes: 0,
       waitingSince: undefined,
       proven: this.proven.map(memberIndex),
+      split: this.split,
       slots: 0,
       oldest: sequence(1),
       snapshot: undefined,

@@ -23,6 +23,7 @@ import { MEMBER_OPTIONS, type MemberOptions } from '../member/member-options';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { processMemory } from '../member/memory-budget';
 import { createRelay } from '../member/network-port';
+import { PeerReleases } from '../member/peer-releases';
 import { QuotaWatch } from '../member/quota-watch';
 import { sampleMetrics } from '../member/sample-metrics';
 import { askOrchestrator } from '../requests/ask-orchestrator';
@@ -70,6 +71,7 @@ export class ConsensusMember implements MemberPort {
   readonly confirmations: EpochConfirmations;
   readonly disk: MemberDisk;
   readonly quotas: QuotaWatch;
+  readonly releases: PeerReleases;
   willStop = false;
   isLeaving = false;
   halt: ExecutionHalt | undefined;
@@ -126,6 +128,7 @@ export class ConsensusMember implements MemberPort {
     this.clientSweeper = buildSweeper(this, requests.order, (time) => host.runtime.replica.expiredClients(time));
     this.disk = buildDisk(this, options, requests.order, () => host.retained());
     this.quotas = new QuotaWatch(this, logger);
+    this.releases = new PeerReleases(this, network.peerBus);
 
     back.connect({ host, totals, disk: this.disk, onExecutionFailed: (failure) => this.onExecutionFailed(failure) });
     metrics.bus.follow(bus);
@@ -289,6 +292,7 @@ export class ConsensusMember implements MemberPort {
     this.ballots.look();
     this.shared.look();
     this.clientSweeper.check();
+    this.releases.check();
     this.network.clocks.look();
     this.observers.saveIfDue();
     this.load.utilization.sample();

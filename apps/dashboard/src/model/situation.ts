@@ -1,3 +1,4 @@
+import type { ProblemCode } from '@concordat/api';
 import type { NodeStatus, PageAnswer, SwarmStatus } from './answers';
 import { faultMargin, type FaultMargin } from './fault-margin';
 import { listed, numberWord } from './format';
@@ -37,6 +38,12 @@ function spareText({ spare, working }: FaultMargin): string {
 
 const clockText = ({ node_id: name, not_voting_because: why }: NodeStatus): string =>
   `${name}: ${why ?? 'its clock is wrong'}`;
+
+/** Returns the member's own explanations of the given problems, without the marks around commands. */
+const messagesOf = ({ problems = [] }: SwarmStatus, ...codes: readonly ProblemCode[]): string[] =>
+  problems
+    .filter(({ code }) => codes.some((wanted) => wanted === code))
+    .map(({ message }) => message.replaceAll('`', ''));
 
 function stopped(status: SwarmStatus, { working, missing }: FaultMargin): Situation {
   // If a member reaches no other member, it cannot know whether its own connection or the others have failed.
@@ -87,6 +94,8 @@ export function situationOf(answer: PageAnswer | undefined, connection: Connecti
   if (answer === undefined) return { tone: 'unknown', headline: 'Connecting', detail: "Loading the swarm's status." };
   const { status } = answer;
   if (status === null) return UNREACHABLE;
+  const [split] = messagesOf(status, 'states_differ', 'checkpoint_blocked');
+  if (split !== undefined) return { tone: 'bad', headline: 'The members report different states', detail: split };
   const margin = faultMargin(status);
   if (margin.missing > 0) return stopped(status, margin);
   const liars = status.node_statuses.filter(({ state, isolated }) => state === 'byzantine' || isolated);
@@ -99,7 +108,11 @@ export function situationOf(answer: PageAnswer | undefined, connection: Connecti
     return {
       tone: 'care',
       headline: `${names(liars)} ${liars.length === 1 ? 'was' : 'were'} caught lying, decisions continue`,
-      detail: `Signed messages prove it${liars.every(({ isolated }) => isolated) ? ', and its votes no longer count' : ''}. ${spareText(margin)}`,
+      detail: [
+        `Signed messages prove it${liars.every(({ isolated }) => isolated) ? ', and its votes no longer count' : ''}.`,
+        spareText(margin),
+        ...messagesOf(status, 'byzantine_member'),
+      ].join(' '),
     };
   if (away.length > 0)
     return {

@@ -14,6 +14,7 @@ export {
   type LeavingReason,
   type EnvelopeProgress,
   type StableState,
+  type StateSplit,
   type PeerState,
   type Phase,
   type Recovered,

@@ -260,6 +260,15 @@ export class Ledger {
     return { content: { stateDigest: tree.digest, boundary, nextTableHash }, tree };
   }
 
+  /** Returns the digest of the current state. Unlike `checkpoint`, it changes nothing. Fails like `execute`. */
+  stateDigest(): Digest {
+    try {
+      return stateTreeOf(this.hash, this.encode()).digest;
+    } catch (error) {
+      throw new ExecutionFailure(this.sequence, undefined, error);
+    }
+  }
+
   /**
    * Returns the canonical encoding of the whole state (Spec §9.7). It is hashed for checkpoints and stored for
    * restarts.

@@ -404,6 +404,17 @@ export interface SnapshotProgress {
   readonly chunksInAll: number;
 }
 
+/** A sequence above the stable checkpoint for which voting members have signed different states (Spec §3.6). */
+export interface StateSplit {
+  readonly sequence: Sequence;
+  /** The members that signed each state, in ascending order. */
+  readonly sides: readonly (readonly MemberIndex[])[];
+  /** True if the states are those of CHECKPOINTs, which are final. Otherwise idle members reported them in STATUS. */
+  readonly isCheckpoint: boolean;
+  /** True if no state can get a quorum, and f Byzantine members cannot be the only cause. */
+  readonly isProven: boolean;
+}
+
 /** The status that a member reports about itself. */
 export interface ReplicaState {
   readonly view: View;
@@ -433,6 +444,7 @@ export interface ReplicaState {
   readonly waitingSince: Millis | undefined;
   /** The members against which this member has evidence. */
   readonly proven: readonly MemberIndex[];
+  readonly split?: StateSplit | undefined;
   /** The number of slots, blocks and similar entries in memory. */
   readonly slots: number;
   /** The oldest sequence from which this member can supply all decisions. */

@@ -69,7 +69,7 @@ const FEATURES_BY_PROTOCOL = {
     'voterIndex',
     'withdrawableInvitations',
   ],
-  6: ['attestationGroups', 'delegatedProposals'],
+  6: ['attestationGroups', 'delegatedProposals', 'idleStateDigests'],
 };
 
 it('each feature keeps its first protocol', () => {

@@ -112,6 +112,8 @@ export const FIRST_PROTOCOL = {
   attestationGroups: 6,
   /** A session key can sign proposals on behalf of a client (Spec §9.14). */
   delegatedProposals: 6,
+  /** The STATUS of an idle member may contain the digest of its state (Spec §3.6). */
+  idleStateDigests: 6,
 } as const;
 
 /** The name of a feature that older protocols lack. */

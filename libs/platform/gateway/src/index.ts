@@ -17,6 +17,7 @@ export {
   type PrunedRequest,
   type SettledRequest,
 } from './lookup';
+export type { SplitView } from './split';
 export { explainClockError } from './why/clock-error';
 export { whySettled, whyWaiting, type AwaitedTimer, type Why } from './why/why';
 export { Proposals, type ExecutedEnvelope, type Submission } from './proposals';

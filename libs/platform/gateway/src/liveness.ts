@@ -1,6 +1,7 @@
 import type { ReplicaState } from '@concordat/consensus';
 import type { Committee, MemberIndex, Millis, NodeId, View } from '@concordat/protocol';
 import { viewConnectivity, type Connectivity } from './connectivity';
+import { viewSplit, type SplitView } from './split';
 
 /** The state of a member, as seen by another member. */
 export type MemberState = 'healthy' | 'behind' | 'wrong-clock' | 'unreachable' | 'byzantine';
@@ -64,6 +65,7 @@ export interface SwarmView {
   /** The members against which this member has evidence. */
   readonly byzantine: readonly NodeId[];
   readonly connectivity: Connectivity;
+  readonly split?: SplitView | undefined;
 }
 
 /** The options for evaluating the state of each member. */
@@ -143,7 +145,8 @@ export function viewSwarm(state: ReplicaState, now: Millis, options: LivenessOpt
   const diverged = [...peersByMember.values()].some(
     ({ executed, headDigest }) => executed === state.executed && headDigest !== state.headDigest,
   );
-  const wellHere = state.promisedView === state.view && stateOf(self) === 'healthy' && !diverged;
+  const split = state.split && viewSplit(committee, state.split, connectivity.inReach);
+  const wellHere = state.promisedView === state.view && stateOf(self) === 'healthy' && !diverged && split === undefined;
   const hasRoom = state.clients < committee.table.clientsMax;
   const allWell =
     members.every(({ state: memberState }) => memberState === 'healthy') && connectivity.down.length === 0;
@@ -159,5 +162,6 @@ export function viewSwarm(state: ReplicaState, now: Millis, options: LivenessOpt
     behind: Math.max(0, height - state.executed),
     byzantine: members.filter(({ state: memberState }) => memberState === 'byzantine').map(({ nodeId }) => nodeId),
     connectivity,
+    split,
   };
 }

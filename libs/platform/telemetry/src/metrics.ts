@@ -10,7 +10,7 @@ import {
   REJECTION_CODES,
   type RejectionCode,
 } from '@concordat/protocol';
-import { type Registry } from 'prom-client';
+import { Gauge, type Registry } from 'prom-client';
 import { createAppMetrics } from './app-metrics';
 import { createBusMetrics } from './bus-metrics';
 import { createEmitCounter } from './emit-metrics';
@@ -229,6 +229,12 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       'consensus_failed_sequence',
       'The sequence whose execution failed and halted this member, or 0.',
     ),
+    splitSequence: new Gauge({
+      name: 'consensus_split_sequence',
+      help: 'The sequence after which the members report different states, or 0. `sides` names them with their releases.',
+      labelNames: ['sides'],
+      registers: [meters.registry],
+    }),
     leads: gauge('consensus_leads', 'Whether this member is the leader of its current view: 1 or 0.'),
     members: closedGauge<MemberStateName>(
       'consensus_members',

@@ -10,7 +10,7 @@ export function registerReplaceNode(program: Command, session: Session): void {
   program
     .command('replace-node')
     .description(
-      'Replace a member of a running local swarm that lost its key or data. The member gets a new key and an empty data directory, catches up, and votes again.',
+      'Replace a member of a running local swarm that lost its key or data, or is proven Byzantine. The member gets a new key and an empty data directory, catches up, and votes again.',
     )
     .requiredOption(...NODE_ID_OPTION)
     .addOption(folderOption())

@@ -63,6 +63,7 @@ export class Checkpoints {
     this.own.set(sequence, content);
     // An observer may receive no certificate until the epoch ends.
     if (!context.votes) dropOldest(this.own, KEPT_PER_MEMBER);
+    // After a restart, another build may compute another digest. The CHECKPOINT in the vote log remains the only one.
     if (!context.votes || this.sent.has(sequence)) return;
     this.sent.set(sequence, undefined);
     context.vote({ kind: 'checkpoint', sequence, content }, this.collectorOf(sequence));
@@ -87,6 +88,11 @@ export class Checkpoints {
   /** Returns this member's signed CHECKPOINT for a sequence. */
   ownAt(sequence: Sequence): Signed | undefined {
     return this.sent.get(sequence);
+  }
+
+  /** Returns the CHECKPOINTs of all members above the stable checkpoint. */
+  pending(): Verified<Checkpoint>[] {
+    return [...this.received.values()].flatMap((ofSender) => [...ofSender.values()]);
   }
 
   /** Handles a CHECKPOINT. Returns the certificate if the message made a checkpoint stable. */

@@ -14,6 +14,7 @@ import type { ReplicaOptions } from './replica-options';
 import { SnapshotFetch } from './transfer/snapshot-fetch';
 import { Snapshots } from './transfer/snapshots';
 import { StaleLogCheck } from './stale-log-check';
+import { StateComparison } from './state-comparison';
 import { Timeouts } from './timeouts';
 
 /** Creates a member's engine. The engine uses `checkpoints` to read and advance the stable checkpoint. */
@@ -24,6 +25,7 @@ export interface Components {
   readonly context: Context;
   readonly engine: Engine;
   readonly checkpoints: Checkpoints;
+  readonly comparison: StateComparison;
   readonly executor: Executor;
   readonly reconfiguration: Reconfiguration;
   readonly snapshots: Snapshots;
@@ -39,6 +41,7 @@ export function createComponents(options: ReplicaOptions, engineOf: EngineFactor
   const context = createContext(options);
   const snapshots = new Snapshots(context);
   const checkpoints = new Checkpoints(context, snapshots);
+  const comparison = new StateComparison(context, checkpoints);
   const engine = engineOf(context, checkpoints);
   const executor = new Executor(context, engine, checkpoints);
   const staleLogCheck = new StaleLogCheck(context, engine);
@@ -47,13 +50,14 @@ export function createComponents(options: ReplicaOptions, engineOf: EngineFactor
   const snapshotFetch = new SnapshotFetch(context, (certificate, state) => {
     if (installer.install(certificate, state)) catchUp.onInstalled(certificate.sequence);
   });
-  const catchUp = new CatchUp(context, engine.help, checkpoints, reconfiguration, snapshots, snapshotFetch);
+  const catchUp = new CatchUp(context, engine.help, checkpoints, reconfiguration, snapshots, snapshotFetch, comparison);
   const relay = new Relay(context, engine.leaderPace);
   const admission = new Admission(context, executor, catchUp, relay);
   return {
     context,
     engine,
     checkpoints,
+    comparison,
     executor,
     reconfiguration,
     snapshots,

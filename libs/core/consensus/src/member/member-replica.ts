@@ -126,8 +126,14 @@ export class MemberReplica implements Replica {
   }
 
   state(): ReplicaState {
-    const { context, engine, snapshotFetch, catchUp } = this.components;
-    return (this.report ??= stateOf(context, engine.report(), catchUp.peerStates(), snapshotFetch.progress()));
+    const { context, engine, snapshotFetch, catchUp, comparison } = this.components;
+    return (this.report ??= stateOf(
+      context,
+      engine.report(),
+      catchUp.peerStates(),
+      snapshotFetch.progress(),
+      comparison.split(),
+    ));
   }
 
   executed(): Sequence {
@@ -243,8 +249,9 @@ export class MemberReplica implements Replica {
 
   /** Runs after every event: executes decisions, drops stable slots, continues catch-up, and updates the timers. */
   private settle(): void {
-    const { context, engine, executor, reconfiguration, catchUp, relay } = this.components;
+    const { context, engine, executor, reconfiguration, catchUp, relay, comparison } = this.components;
     const moved = executor.run();
+    comparison.update();
     const low = this.kept;
     if (moved || context.stable > this.adopted) engine.dropNeedless();
     this.adopted = context.stable;

@@ -1,4 +1,4 @@
-import type { PeerState, ReplicaState, SnapshotProgress } from '../replica';
+import type { PeerState, ReplicaState, SnapshotProgress, StateSplit } from '../replica';
 import type { Context } from './context';
 import type { Report } from './engine';
 
@@ -8,6 +8,7 @@ export function stateOf(
   { phase, size, timer, asking }: Report,
   peers: readonly PeerState[],
   snapshot: SnapshotProgress | undefined,
+  split: StateSplit | undefined,
 ): ReplicaState {
   const { ledger, pool } = context;
   return {
@@ -30,6 +31,7 @@ export function stateOf(
     poolBytes: pool.bytes,
     waitingSince: pool.oldestSince,
     proven: context.provenMembers,
+    split,
     slots: size,
     oldest: context.oldest,
     snapshot,

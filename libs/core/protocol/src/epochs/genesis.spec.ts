@@ -233,6 +233,7 @@ describe('the size limit for network messages', () => {
         slots: Array.from({ length: SLOTS_IN_STATUS_MAX }, (_, i) => ({ sequence: sequence(i + 1), flags: 7 })),
         waiting: digests(WAITING_IN_STATUS_MAX),
         quietIntervalMs: 1_000,
+        stateDigest: NULL_DIGEST,
         viewChangesHeld: all.map((index) => ({ sender: memberIndex(index), view: view(7) })),
         unheard: all.map(memberIndex),
       }),

@@ -27,6 +27,8 @@ import { PAGES_CHUNK, PAGES_CHUNK_BYTES, STATE_CHUNK_BYTES } from './state-chunk
 import { LayoutError, type Reader, type Writer } from '../wire';
 import { CHUNK_PATH_MAX } from './wire-limits';
 
+const DIGEST_BYTES = 32;
+
 /** The size limits for a certificate whose epoch is not known yet. */
 export const ANY_EPOCH_LIMITS: CertificateLimits = {
   membersMax: MEMBERS_MAX,
@@ -52,6 +54,7 @@ export function writeCatchUp(writer: Writer, message: Status | Fetch | SnapshotO
       for (const { sender, view } of message.viewChangesHeld) writer.u16(sender).u64(view);
       writeMemberSet(writer, message.unheard);
       if (message.quietIntervalMs !== undefined) writer.u16(message.quietIntervalMs);
+      if (message.stateDigest !== undefined) writer.digest(message.stateDigest);
       break;
     case 'fetch':
       writer.bigU64(message.number).text(message.origin);
@@ -105,7 +108,9 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
   for (let i = 0; i < held; i++)
     viewChangesHeld.push({ sender: reader.u16() as MemberIndex, view: reader.u64() as View });
   const unheard = readMemberSet(reader, limits.membersMax);
-  const announced = reader.left === 0 ? {} : { quietIntervalMs: readQuietInterval(reader) };
+  // The remaining length shows which of the two optional fields follow.
+  const announced = reader.left % DIGEST_BYTES === 0 ? {} : { quietIntervalMs: readQuietInterval(reader) };
+  const reported = reader.left === 0 ? {} : { stateDigest: reader.digest() };
   reader.end();
   return merged(statement, {
     number,
@@ -118,6 +123,7 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
     viewChangesHeld,
     unheard,
     ...announced,
+    ...reported,
   });
 }
 

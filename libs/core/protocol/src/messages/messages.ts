@@ -132,6 +132,8 @@ export interface Status extends Statement<'status'> {
   readonly unheard: readonly MemberIndex[];
   /** From protocol 3: the sender is idle, and may wait this long before its next STATUS. At most QUIET_INTERVAL_MS. */
   readonly quietIntervalMs?: number;
+  /** From protocol 6: the sender is idle, and this is the digest of its state after `sequence` (Spec §3.6). */
+  readonly stateDigest?: Digest;
 }
 
 /** An entry in a STATUS: the view of the newest VIEW-CHANGE received from `sender`. */

@@ -64,5 +64,6 @@ async function statusOf(member: LocalMember, swarm: LocalSwarm, wait?: StartWait
 export const isGone = ({ state, answers }: Pick<LocalMemberStatus, 'state' | 'answers'>): boolean =>
   state === 'out' && !answers;
 
-/** Returns true if a member is running, but has stopped executing. */
-export const isHalted = ({ health }: Pick<LocalMemberStatus, 'health'>): boolean => health?.status === 'halted';
+/** Returns true if a member is running, but has stopped executing, or knows that the members' states differ. */
+export const isHalted = ({ health }: Pick<LocalMemberStatus, 'health'>): boolean =>
+  health?.status === 'halted' || health?.problems?.some(({ code }) => code === 'states_differ') === true;

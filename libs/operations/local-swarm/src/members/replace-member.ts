@@ -5,7 +5,7 @@ import { CliError, EXIT, makeKey, readMemberKey, usageError } from '@concordat/t
 import { CLIENT_CHANGES, CLIENT_RECORDS } from '../folder/client-files';
 import { LocalOperators } from './local-operators';
 import { untilItVotes, type ChangedSwarm } from './member-change';
-import { statusesOf } from './member-status';
+import { type LocalMemberStatus, statusesOf } from './member-status';
 
 /** The name prefix of the directories that contain a replaced member's old files. */
 const OLD = 'old-';
@@ -20,7 +20,7 @@ export interface Replaced {
 }
 
 /**
- * Replaces an unavailable member of a running swarm: creates a new key and an empty data directory, and has the other
+ * Replaces an unavailable or Byzantine member of a running swarm: creates a new key and an empty data directory, and has the other
  * members approve the key. The old key never votes again, because its earlier votes are unknown. The old files are
  * kept. Rejects with a CliError on failure, and can then be retried.
  */
@@ -29,16 +29,7 @@ export async function replaceMember(nodeId: string, { swarm, state, token }: Cha
   const own = statuses.find(({ member }) => member.nodeId === nodeId);
   const paths = swarm.places.find((member) => member.nodeId === nodeId);
   if (own === undefined || paths === undefined) throw usageError(`this swarm has no member ${nodeId}.`);
-  if (own.state === 'ready')
-    throw usageError(
-      `${nodeId} is participating: use \`concordat member rotate\` to change the key of a working member.`,
-    );
-  if (own.state === 'coming')
-    throw new CliError(
-      EXIT.no,
-      'COMING',
-      `${nodeId} is still starting or catching up, and shows no sign of lost data: ${own.reason}`,
-    );
+  checkReplaceable(own, statuses);
   const other = statuses.find((one) => one !== own && one.state === 'ready');
   if (other === undefined)
     throw new CliError(EXIT.no, 'NO_QUORUM', `no other member is ready to decide on a new key for ${nodeId}.`);
@@ -57,6 +48,30 @@ export async function replaceMember(nodeId: string, { swarm, state, token }: Cha
   if (own.isIsolated) epoch = await operators.changeMember({ kind: 'release', node_id: nodeId });
   await untilItVotes(own.member);
   return { node_id: nodeId, epoch, old_files: oldFiles };
+}
+
+/** Throws a CliError unless the member is out, or is proven Byzantine and the swarm does not need its vote. */
+function checkReplaceable(own: LocalMemberStatus, statuses: readonly LocalMemberStatus[]): void {
+  const { nodeId } = own.member;
+  if (own.state === 'out') return;
+  if (statuses.some(({ health }) => health?.byzantine_nodes.includes(nodeId) === true)) {
+    const unready = statuses.filter((one) => one !== own && one.state !== 'ready').length;
+    if (unready < (own.health?.byzantine_threshold ?? Infinity)) return;
+    throw new CliError(
+      EXIT.no,
+      'NO_QUORUM',
+      `the swarm may have no quorum without ${nodeId}: restore the other members first, or use \`concordat member rotate\`.`,
+    );
+  }
+  if (own.state === 'ready')
+    throw usageError(
+      `${nodeId} is participating: use \`concordat member rotate\` to change the key of a working member.`,
+    );
+  throw new CliError(
+    EXIT.no,
+    'COMING',
+    `${nodeId} is still starting or catching up, and shows no sign of lost data: ${own.reason}`,
+  );
 }
 
 /** Returns the first unused `old-<n>` directory name. */

@@ -21,6 +21,9 @@ import { attestation, WAITING_MAX } from './state-fields';
 
 const PROBLEM_CODES = [
   'execution_failed',
+  'states_differ',
+  'checkpoint_blocked',
+  'byzantine_member',
   'genesis_mismatch',
   'no_peer_responds',
   'reconnect_failed',
@@ -86,6 +89,7 @@ const health = z.object({
   total_decisions: whole,
   consensus_history_size: whole.describe('The number of decisions that this member can look up.'),
   protocol: whole.describe("The newest protocol that this member's software supports."),
+  release: added('0.6.0', text, "The version of this member's software."),
   clock: added('0.2.0', whole, "The system clock of the member's machine, in milliseconds since 1970."),
   time: added(
     '0.2.0',

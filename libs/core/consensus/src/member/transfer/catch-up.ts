@@ -24,6 +24,7 @@ import { fetchDraft, type Wanted } from './fetch-draft';
 import { Heartbeat } from '../heartbeat';
 import { ItemRequests } from './item-requests';
 import { QuietMode } from '../quiet-mode';
+import type { StateComparison } from '../state-comparison';
 import type { SnapshotFetch } from './snapshot-fetch';
 import type { Snapshots } from './snapshots';
 import type { Reconfiguration, Supplier } from '../reconfiguration';
@@ -100,6 +101,7 @@ export class CatchUp implements Connectivity {
     private readonly reconfiguration: Reconfiguration,
     private readonly snapshots: Snapshots,
     private readonly snapshotFetch: SnapshotFetch,
+    private readonly comparison: StateComparison,
   ) {
     this.heartbeat = new Heartbeat(context);
     this.quiet = new QuietMode(context);
@@ -121,6 +123,7 @@ export class CatchUp implements Connectivity {
     this.listeningSince ??= context.at;
     if (context.self === OBSERVER) return;
     this.heartbeat.onSent();
+    const stateDigest = this.comparison.idleDigest;
     context.emit({
       kind: 'broadcast',
       draft: {
@@ -136,6 +139,7 @@ export class CatchUp implements Connectivity {
         viewChangesHeld: this.help.viewChangesHeld(),
         unheard: this.unheard(),
         ...(this.quiet.isAnnounced ? { quietIntervalMs: QUIET_INTERVAL_MS } : {}),
+        ...(stateDigest === undefined ? {} : { stateDigest }),
       },
     });
   }
@@ -289,6 +293,7 @@ export class CatchUp implements Connectivity {
     const { context } = this;
     const { sender } = message;
     if (sender === context.self) return;
+    this.comparison.onStatus(message);
     const before = this.peers.get(sender);
     this.peers.set(sender, {
       member: sender,

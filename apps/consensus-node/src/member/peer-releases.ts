@@ -1,0 +1,46 @@
+import { VERSION } from '@concordat/api';
+import { type Bus } from '@concordat/nats';
+import { type StatusPort } from './member-port';
+import { peerHealth, REQUEST_INTERVAL_MS } from './peer-health';
+
+const RELEASE = /^\d{1,4}\.\d{1,4}\.\d{1,4}(?:[-+][\w.+-]{1,32})?$/;
+/** The releases whose health has no field `release`, by the protocol that they report. */
+const EARLY_RELEASES: ReadonlyMap<unknown, string> = new Map([
+  [1, '0.1'],
+  [2, '0.2'],
+  [3, '0.3'],
+  [4, '0.4'],
+  [5, '0.5'],
+]);
+
+/** Learns which release each member runs, while their states differ. A peer that goes down keeps its last release. */
+export class PeerReleases {
+  private readonly releases = new Map<string, string>();
+  private dueMs = -Infinity;
+
+  constructor(
+    private readonly member: StatusPort,
+    private readonly bus: Pick<Bus, 'request'>,
+  ) {}
+
+  /** Returns the release that a member last reported, if any. */
+  of(node: string): string | undefined {
+    return node === this.member.nodeId ? VERSION : this.releases.get(node);
+  }
+
+  /** Sends the requests that are due. Call this periodically. */
+  check(): void {
+    const { member } = this;
+    const { split } = member.swarm();
+    if (split === undefined) this.releases.clear();
+    if (split === undefined || member.monotonicMs() < this.dueMs) return;
+    this.dueMs = member.monotonicMs() + REQUEST_INTERVAL_MS;
+    for (const node of split.sides.flat()) if (node !== member.nodeId) void this.request(node);
+  }
+
+  private async request(node: string): Promise<void> {
+    const { release, protocol } = (await peerHealth(this.bus, this.member.genesis.swarm, node)) ?? {};
+    const reported = typeof release === 'string' && RELEASE.test(release) ? release : EARLY_RELEASES.get(protocol);
+    if (reported !== undefined) this.releases.set(node, reported);
+  }
+}
