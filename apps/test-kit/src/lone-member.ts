@@ -1,4 +1,4 @@
-import { ApiError } from '@concordat/api';
+import { ApiError, VERSION } from '@concordat/api';
 import { type CommittedBlock, type ReplicaState, silenceMaxMs } from '@concordat/consensus';
 import {
   buildGateway,
@@ -62,6 +62,7 @@ export class LoneMember implements MemberPort {
   readonly memory = processMemory();
   readonly disk = { isFull: false, report: () => NO_DISK };
   readonly quotas = { room: undefined };
+  readonly releases = { of: (): string => VERSION };
   readonly observers = { all: [] };
   readonly control = { admits: () => true, obey: () => refuse('guards') };
   readonly subscriptions = { problem: ignore, isServing: () => true };

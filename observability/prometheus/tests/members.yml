@@ -270,8 +270,15 @@ tests:
           series: 'consensus_split_sequence{swarm="s", service="consensus-node", node="n3", sides="n0 (0.5), n1 (0.5) versus n2 (0.6.0), n3 (0.6.0)"}',
           values: '_x16 12345664x24',
         }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="StatesDiffer"}', value: 1 }
     alert_rule_test:
-      - { eval_time: 3m, alertname: StatesDiffer, exp_alerts: [] }
       - eval_time: 6m
         alertname: StatesDiffer
         exp_alerts:

@@ -46,6 +46,7 @@ import { LASTING_ACTIONS } from './lasting-actions.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
 import { QUIET } from './quiet.mjs';
+import { SPLIT_STATES } from './split-states.mjs';
 import { SLOW_LEADERS } from './slow-leaders.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MCP_PROXY } from './mcp-proxy.mjs';
@@ -157,6 +158,7 @@ export const MUTANTS = [
   ...MAINTENANCE,
   ...QUIET,
   ...SLOW_LEADERS,
+  ...SPLIT_STATES,
   ...MCP_AND_HOOK,
   ...MCP_PROXY,
   ...UNKNOWN_OUTCOMES,

@@ -31,11 +31,10 @@ export class PeerReleases {
   /** Sends the requests that are due. Call this periodically. */
   check(): void {
     const { member } = this;
-    const { split } = member.swarm();
-    if (split === undefined) this.releases.clear();
+    const { split, members } = member.swarm();
     if (split === undefined || member.monotonicMs() < this.dueMs) return;
     this.dueMs = member.monotonicMs() + REQUEST_INTERVAL_MS;
-    for (const node of split.sides.flat()) if (node !== member.nodeId) void this.request(node);
+    for (const { nodeId } of members) if (nodeId !== member.nodeId) void this.request(nodeId);
   }
 
   private async request(node: string): Promise<void> {

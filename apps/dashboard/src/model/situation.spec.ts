@@ -32,6 +32,24 @@ describe("the dashboard's text summary of the cluster status", () => {
       'node-3 was caught lying, decisions continue',
       'Signed messages prove it',
     ],
+    [
+      'a released Byzantine member',
+      swarm(
+        4,
+        { 3: { state: 'byzantine' } },
+        { problems: [{ code: 'byzantine_member', message: 'Run `a command`.' }] },
+      ),
+      'care',
+      'node-3 was caught lying, decisions continue',
+      'all three remaining members are needed. Run a command.',
+    ],
+    [
+      'members with different states',
+      swarm(4, {}, { consensus_possible: false, problems: [{ code: 'states_differ', message: 'a versus b' }] }),
+      'bad',
+      'The members report different states',
+      'a versus b',
+    ],
     ['a lagging member', swarm(4, { 1: { state: 'behind' } }), 'good', 'node-1 is catching up', 'Any one of them'],
     [
       'a lost quorum',
