@@ -8,6 +8,9 @@ import { metric } from './testing/metrics';
 import { type MemberProcess, Swarm } from './testing/swarm';
 
 const INTERVAL = 16;
+/** Values in base64url, as a request contains them. */
+const WRONG = 'AAAA';
+const ALSO_WRONG = 'BBBB';
 const NODE_OPTIONS = `--require ${join(__dirname, 'testing/silent-bug.cjs')}`;
 
 const sidesOf = (...sides: readonly number[][]): string =>
@@ -60,7 +63,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   }
 
   it('name both sides of a checkpoint, also after a restart, and a successor has the right state', async () => {
-    await start('', '', 'wrong', 'wrong');
+    await start('', '', WRONG, WRONG);
     await writeThrough(INTERVAL);
     await put('touchy');
     const { proposal_id: id } = await swarm.member(0).decide('after the bug');
@@ -105,7 +108,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   });
 
   it('name three sides in an idle swarm, and agree again after a restart before the checkpoint', async () => {
-    await start('', 'wrong', '', 'also wrong');
+    await start('', WRONG, '', ALSO_WRONG);
     await put('touchy');
     await allName(`${sidesOf([0, 2], [1], [3])}. The swarm will stop, and results after sequence 0 may be wrong.`);
     await restartCorrected();
@@ -118,7 +121,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   });
 
   it('stay ready if only one differs, and continue without it once a member that was down returns', async () => {
-    await start('', '', '', 'wrong');
+    await start('', '', '', WRONG);
     await swarm.member(2).end('SIGTERM');
     await put('touchy');
     await writeThrough(INTERVAL);

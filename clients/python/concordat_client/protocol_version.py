@@ -55,6 +55,7 @@ ProtocolFeature = Literal[
     "withdrawable_invitations",
     "attestation_groups",
     "delegated_proposals",
+    "idle_state_digests",
 ]
 FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "fast_path": 2,
@@ -105,6 +106,7 @@ FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "withdrawable_invitations": 5,
     "attestation_groups": 6,
     "delegated_proposals": 6,
+    "idle_state_digests": 6,
 }
 # end of features
 

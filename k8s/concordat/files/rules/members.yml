@@ -20,6 +20,17 @@ groups:
           summary: 'Member {{ $labels.node }} has halted, because it could not execute a decided batch'
           description: 'The member serves health and snapshots, but does not vote. Its log names the sequence and the request.'
           runbook: https://concordat.example/docs/operating/alerts.md#executionfailed
+      # Most members must report a split, so that one member cannot raise this alert with false metrics.
+      - alert: StatesDiffer
+        expr: >-
+          max by (swarm, sides) (consensus_split_sequence{swarm!="", service="consensus-node"} > 0)
+          and on (swarm) quantile by (swarm) (0.5, consensus_split_sequence{swarm!="", service="consensus-node"} > bool 0) > 0.5
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The members of swarm {{ $labels.swarm }} have different states after sequence {{ $value | printf "%.0f" }}'
+          description: 'No state has a quorum, and results since the last stable checkpoint may be wrong: {{ $labels.sides }}.'
+          runbook: https://concordat.example/docs/operating/alerts.md#statesdiffer
       - alert: MemberDown
         expr: up{swarm!="", service="consensus-node"} == 0
         for: 1m
