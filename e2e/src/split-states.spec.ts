@@ -8,9 +8,6 @@ import { metric } from './testing/metrics';
 import { type MemberProcess, Swarm } from './testing/swarm';
 
 const INTERVAL = 16;
-/** Values in base64url, as a request contains them. */
-const WRONG = 'AAAA';
-const ALSO_WRONG = 'BBBB';
 const NODE_OPTIONS = `--require ${join(__dirname, 'testing/silent-bug.cjs')}`;
 
 const sidesOf = (...sides: readonly number[][]): string =>
@@ -21,11 +18,11 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   let acknowledged: string[];
   afterEach(() => swarm.stop());
 
-  /** Starts four members, which store the given values in place of the value of "touchy". '' is the correct build. */
+  /** Starts four members, each of which misreads the puts to one key. '' is the correct build. */
   async function start(...misread: readonly string[]): Promise<void> {
-    const hosts = misread.map((value) => ({
+    const hosts = misread.map((key) => ({
       node: process.execPath,
-      environment: { NODE_OPTIONS, MISREAD_VALUE: value },
+      environment: { NODE_OPTIONS, MISREAD_KEY: key },
     }));
     swarm = await Swarm.start({ engine, hosts, checkpointInterval: INTERVAL, timeouts: 'production' });
     acknowledged = [];
@@ -44,7 +41,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
 
   async function restartCorrected(): Promise<void> {
     await Promise.all(swarm.members.map((member) => member.end('SIGKILL')));
-    for (const member of swarm.members) member.start({ MISREAD_VALUE: '' });
+    for (const member of swarm.members) member.start({ MISREAD_KEY: '' });
   }
 
   async function problemsOf(member: MemberProcess): Promise<{ code: string; message: string }[]> {
@@ -63,7 +60,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   }
 
   it('name both sides of a checkpoint, also after a restart, and a successor has the right state', async () => {
-    await start('', '', WRONG, WRONG);
+    await start('', '', 'touchy', 'touchy');
     await writeThrough(INTERVAL);
     await put('touchy');
     const { proposal_id: id } = await swarm.member(0).decide('after the bug');
@@ -108,20 +105,20 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   });
 
   it('name three sides in an idle swarm, and agree again after a restart before the checkpoint', async () => {
-    await start('', WRONG, '', ALSO_WRONG);
-    await put('touchy');
+    await start('', 'touchy', '', 'tender');
+    for (const key of ['touchy', 'tender']) await put(key);
     await allName(`${sidesOf([0, 2], [1], [3])}. The swarm will stop, and results after sequence 0 may be wrong.`);
     await restartCorrected();
     await writeThrough(3 * INTERVAL);
     for (const member of swarm.members) {
       await until(`${member.name} is ready`, async () => (await member.get('/readyz')).status === 200);
-      const { body } = await member.get('/api/v1/state/key?key=touchy&read=any');
-      expect(JSON.stringify(body)).toContain('"value":"right"');
+      for (const key of ['touchy', 'tender'])
+        expect(JSON.stringify(await member.get(`/api/v1/state/key?key=${key}&read=any`))).toContain('"value":"right"');
     }
   });
 
   it('stay ready if only one differs, and continue without it once a member that was down returns', async () => {
-    await start('', '', '', WRONG);
+    await start('', '', '', 'touchy');
     await swarm.member(2).end('SIGTERM');
     await put('touchy');
     await writeThrough(INTERVAL);
