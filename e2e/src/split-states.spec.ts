@@ -42,6 +42,8 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   async function restartCorrected(): Promise<void> {
     await Promise.all(swarm.members.map((member) => member.end('SIGKILL')));
     for (const member of swarm.members) member.start({ MISREAD_KEY: '' });
+    for (const member of swarm.members)
+      await until(`${member.name} is live`, async () => (await member.get('/livez')).status === 200);
   }
 
   async function problemsOf(member: MemberProcess): Promise<{ code: string; message: string }[]> {

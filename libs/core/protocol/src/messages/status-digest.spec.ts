@@ -35,7 +35,7 @@ describe('the state digest in a STATUS', () => {
     [5, 'malformed'],
     [6, undefined],
   ])('is valid only from protocol 6 (protocol %i: %s)', (protocol, code) => {
-    const swarm = createSwarm({ protocol });
+    const swarm = createSwarm({ table: { protocol } });
     expect(checkContent(swarm.context, swarm.signMessage(1, { ...status, stateDigest }))?.code).toBe(code);
   });
 });
