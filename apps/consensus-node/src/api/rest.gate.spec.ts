@@ -1,3 +1,4 @@
+import { VERSION } from '@concordat/api';
 import 'reflect-metadata';
 import { verifyDecision } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
@@ -262,6 +263,7 @@ describe('the REST interface', () => {
     expect((await call('GET', '/api/v1/health')).body).toEqual({
       status: 'healthy',
       node_id: 'n1',
+      release: VERSION,
       current_view: 2,
       current_phase: 'idle',
       is_leader: false,

@@ -83,7 +83,7 @@ describe("a member's Prometheus metrics registry", () => {
 
   it('documents every metric', async () => {
     const described = await node().registry.getMetricsAsJSON();
-    expect(described).toHaveLength(87);
+    expect(described).toHaveLength(88);
     for (const { help } of described) expect(help).toMatch(/^[A-Z].*\.$/);
   });
 
