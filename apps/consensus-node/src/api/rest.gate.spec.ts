@@ -1,5 +1,5 @@
-import { VERSION } from '@concordat/api';
 import 'reflect-metadata';
+import { VERSION } from '@concordat/api';
 import { verifyDecision } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type Category, InvariantError, PROTOCOL_VERSION, reject } from '@concordat/protocol';

@@ -418,6 +418,18 @@ describe("the simulator's checker that members' states agree", () => {
     });
     expect(found).toEqual(['state-digest']);
   });
+
+  it('reports different state digests of idle members at one sequence', () => {
+    const status = (sequence: number, stateDigest: Digest): Signed =>
+      ({ kind: 'status', sequence, stateDigest }) as unknown as Signed;
+    const found = broken((blame) => {
+      const checker = new StatesChecker(blame);
+      checker.sent(member(0), member(3), status(5, A));
+      checker.sent(member(1), member(3), status(6, B));
+      checker.sent(member(2), member(3), status(5, B));
+    });
+    expect(found).toEqual(['state-digest']);
+  });
 });
 
 describe("the simulator's check that members detect equivocation", () => {
