@@ -51,7 +51,7 @@ export async function replaceMember(nodeId: string, { swarm, state, token }: Cha
 }
 
 /** Throws a CliError unless the member is out, or is proven Byzantine and the swarm does not need its vote. */
-function checkReplaceable(own: LocalMemberStatus, statuses: readonly LocalMemberStatus[]): void {
+export function checkReplaceable(own: LocalMemberStatus, statuses: readonly LocalMemberStatus[]): void {
   const { nodeId } = own.member;
   if (own.state === 'out') return;
   if (statuses.some(({ health }) => health?.byzantine_nodes.includes(nodeId) === true)) {
