@@ -56,6 +56,7 @@ ProtocolFeature = Literal[
     "attestation_groups",
     "delegated_proposals",
     "idle_state_digests",
+    "long_terms",
 ]
 FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "fast_path": 2,
@@ -107,6 +108,7 @@ FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "attestation_groups": 6,
     "delegated_proposals": 6,
     "idle_state_digests": 6,
+    "long_terms": 6,
 }
 # end of features
 

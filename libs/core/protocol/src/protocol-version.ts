@@ -114,6 +114,8 @@ export const FIRST_PROTOCOL = {
   delegatedProposals: 6,
   /** The STATUS of an idle member may contain the digest of its state (Spec §3.6). */
   idleStateDigests: 6,
+  /** A HotStuff leader has a term of many views, and a timeout certificate ends the term (Spec §4.6, §5). */
+  longTerms: 6,
 } as const;
 
 /** The name of a feature that older protocols lack. */

@@ -51,9 +51,8 @@ export class Admission {
    */
   onRelayed(envelope: Authentic, origin: MemberIndex): void {
     if (this.isForgotten(envelope)) return;
-    this.admit(envelope, origin);
+    this.admit(envelope, origin, this.catchUp.wasAskedFor(envelope.id, origin));
     this.context.pool.setCommon(envelope.id, true);
-    if (this.catchUp.wasAskedFor(envelope.id)) this.context.pool.expedite(envelope.id);
   }
 
   /** Carries an unexecuted envelope over from the previous epoch's pool, even if that exceeds the pool's limits. */
@@ -112,7 +111,7 @@ export class Admission {
     return undefined;
   }
 
-  private admit(envelope: Authentic, origin: MemberIndex): Rejection | undefined {
+  private admit(envelope: Authentic, origin: MemberIndex, isFetched = false): Rejection | undefined {
     const { ledger, pool } = this.context;
     if (this.executor.wasSpent(envelope.id))
       return reject(
@@ -124,7 +123,7 @@ export class Admission {
         'nonce_used',
         'the nonces are already used or below the nonce window: check whether another process signs with the same key, or a clock was set back',
       );
-    return pool.admit(envelope, origin);
+    return pool.admit(envelope, origin, isFetched);
   }
 
   /**

@@ -1,0 +1,80 @@
+import type { Digest, View } from '@concordat/protocol';
+import type { Context } from '../member/context';
+
+/** Every leader gets enough views for a decision, so the limit never prevents progress on a slow network. */
+const VIEWS_MIN = 4;
+/** An envelope that an honest leader must first fetch is executed within this many views, however long they take. */
+const PASSED_OVER_VIEWS_MAX = 16;
+
+/**
+ * Gives each leader a term of equal length in time (Spec §4.6, ADR 62). The length does not depend on how fast any
+ * leader is, so a faulty member can neither prolong its own term nor shorten another one.
+ */
+export class TermLimit {
+  private term = 0;
+  /** The time that the term had used at `changedAt`. */
+  private usedMs = 0;
+  /** When the term began, or this member last started or stopped waiting. Undefined until it first waits. */
+  private changedAt: number | undefined;
+  private isWaiting = false;
+  /** The oldest waiting envelope, and since when it has been the oldest in this term. */
+  private oldest: { readonly id: Digest; readonly view: View; readonly at: number } | undefined;
+
+  constructor(private readonly context: Context) {}
+
+  /**
+   * The time until this member ends the term. The backups allow one more view timeout, so that an honest leader ends its
+   * own term first, and no block is wasted.
+   */
+  get leftMs(): number {
+    const { committee, leader, self, timeouts, view } = this.context;
+    if (view % committee.viewsPerTerm < VIEWS_MIN) return Infinity;
+    return timeouts.termMs + (leader === self ? 0 : timeouts.viewMs) - this.elapsedMs;
+  }
+
+  /** Members begin a term at slightly different times, so its end is planned from the middle of the term. */
+  get isEndPlanned(): boolean {
+    return this.elapsedMs >= this.context.timeouts.termMs / 2;
+  }
+
+  /** True if the leader keeps proposing blocks without the oldest envelope, which the view timeout does not detect. */
+  get passesOverOldest(): boolean {
+    const { at, boundary, leader, pool, self, timeouts, view } = this.context;
+    const { oldest } = this;
+    // While the epoch ends, envelopes wait for the next one.
+    if (oldest === undefined || oldest.id !== pool.oldest() || boundary > 0 || leader === self) return false;
+    const allowedMs = Math.max(timeouts.progressMs, timeouts.leastProgressMs);
+    return view - oldest.view >= PASSED_OVER_VIEWS_MAX && at - oldest.at > allowedMs;
+  }
+
+  /** Runs after every event. */
+  update(isWaiting: boolean): void {
+    const { at, pool, view } = this.context;
+    if (isWaiting !== this.isWaiting) {
+      this.usedMs = this.elapsedMs;
+      this.changedAt = at;
+      this.isWaiting = isWaiting;
+    }
+    const id = pool.oldest();
+    if (id !== this.oldest?.id) this.oldest = id === undefined ? undefined : { id, view, at };
+  }
+
+  onViewEntered(): void {
+    const { at, committee, view } = this.context;
+    if (committee.termOf(view) === this.term) return;
+    this.term = committee.termOf(view);
+    this.usedMs = 0;
+    if (this.changedAt !== undefined) this.changedAt = at;
+    this.oldest = undefined;
+  }
+
+  /**
+   * A pause without requests counts for at most one progress timeout, so that rare requests do not each change the
+   * leader. Short pauses must count: a leader can cause them by withholding its decisions from the clients' member.
+   */
+  private get elapsedMs(): number {
+    const { at, timeouts } = this.context;
+    const sinceMs = at - (this.changedAt ?? at);
+    return this.usedMs + (this.isWaiting ? sinceMs : Math.min(sinceMs, timeouts.progressMs));
+  }
+}
