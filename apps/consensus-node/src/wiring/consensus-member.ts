@@ -23,6 +23,7 @@ import { MEMBER_OPTIONS, type MemberOptions } from '../member/member-options';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { processMemory } from '../member/memory-budget';
 import { createRelay } from '../member/network-port';
+import { PeerReleases } from '../member/peer-releases';
 import { QuotaWatch } from '../member/quota-watch';
 import { sampleMetrics } from '../member/sample-metrics';
 import { askHealth, NodeSurvey } from '../member/node-survey';
@@ -72,6 +73,7 @@ export class ConsensusMember implements MemberPort {
   readonly survey: NodeSurvey;
   readonly disk: MemberDisk;
   readonly quotas: QuotaWatch;
+  readonly releases: PeerReleases;
   willStop = false;
   isLeaving = false;
   halt: ExecutionHalt | undefined;
@@ -129,6 +131,7 @@ export class ConsensusMember implements MemberPort {
     this.clientSweeper = buildSweeper(this, requests.order, (time) => host.runtime.replica.expiredClients(time));
     this.disk = buildDisk(this, options, requests.order, () => host.retained());
     this.quotas = new QuotaWatch(this, logger);
+    this.releases = new PeerReleases(this, network.peerBus);
 
     back.connect({ host, totals, disk: this.disk, onExecutionFailed: (failure) => this.onExecutionFailed(failure) });
     metrics.bus.follow(bus);
@@ -296,6 +299,7 @@ export class ConsensusMember implements MemberPort {
     this.ballots.look();
     this.shared.look();
     this.clientSweeper.check();
+    this.releases.check();
     this.network.clocks.look();
     this.observers.saveIfDue();
     this.load.utilization.sample();
