@@ -202,7 +202,6 @@ describe('replacement of one organisation of four', () => {
       party.receive(omega);
     }
     await omega.run(trust);
-    omega.start(run);
     for (const line of guide('Change the routes'))
       await each(three, (party) => party.logs(/Server is ready/, () => party.run(line)));
     await decide(three);
@@ -211,10 +210,8 @@ describe('replacement of one organisation of four', () => {
       for (const party of three) expect(await party.call('cluster/status')).toMatchObject({ healthy_nodes: 3 });
       return true;
     });
-    await alpha.run('concordat setup key unknown-key.json');
-    await expect(alpha.run('concordat member rotate --node-id beta --key unknown-key.json')).rejects.toThrow(
-      'would stop the swarm',
-    );
+    expect((await alpha.attempt('concordat party add omega --json')).err).toMatch(/NO_QUORUM.*would need 4 votes/s);
+    omega.start(run);
 
     const [replace = ''] = guide('Change the member table');
     expect(await alpha.attempt(replace)).toMatchObject({ exitCode: PENDING });

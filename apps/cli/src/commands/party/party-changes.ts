@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { namedOperators, OPERATORS_MAX } from '@concordat/protocol';
 import { type PartyChange, partyChange, PartyFolder, tableAfter } from '@concordat/provisioning';
-import { type ExitCode, fetchEpochs } from '@concordat/tooling';
+import { CliError, type ExitCode, fetchEpochs } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { F_OPTION } from '../../arguments/member-options';
@@ -70,5 +70,11 @@ async function approve(options: ChangeOptions, session: Session): Promise<ExitCo
     session.output.event({ event: 'warning', message }, `warning: ${message}.`);
   }
   if (removed !== undefined) await warnOfDepartingClients(api, removed, session.output);
-  return printApplied(await approveChange(change, options, session), options, session);
+  return printApplied(await approveChange(change, options, session).catch(withReleasedCode), options, session);
+}
+
+/** The party commands have reported a lost quorum as NO_QUORUM since before members checked it, and scripts rely on that. */
+function withReleasedCode(thrown: unknown): never {
+  if (!(thrown instanceof CliError && thrown.code === 'WOULD_LOSE_QUORUM')) throw thrown;
+  throw new CliError(thrown.exitCode, 'NO_QUORUM', thrown.message, { cause: thrown });
 }
