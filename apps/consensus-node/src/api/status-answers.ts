@@ -1,4 +1,4 @@
-import { type AnswerOf } from '@concordat/api';
+import { type AnswerOf, VERSION } from '@concordat/api';
 import { type ReplicaState } from '@concordat/consensus';
 import {
   type Committee,
@@ -73,6 +73,7 @@ export function healthAnswer(member: LogPort & DiagnosticsPort): AnswerOf<'get_h
     consensus_history_size: member.decisions.statistics.requests.decided,
     protocol: PROTOCOL_VERSION,
     public_keys: member.publicKeys().map((key) => toBase64Url(key)),
+    release: VERSION,
     not_voting_because: member.halt?.message ?? whyIdle(committee, ownView(swarm, nodeId)) ?? null,
     clock: member.clock(),
     time: member.now(),
@@ -112,8 +113,8 @@ export function clusterStatusAnswer(
     byzantine_nodes: swarm.byzantine.length,
     byzantine_threshold: committee.f,
     quorum: committee.quorumWeight,
-    can_tolerate_more_failures: swarm.canLoseOneMore,
-    consensus_possible: swarm.consensusPossible,
+    can_tolerate_more_failures: swarm.canLoseOneMore && swarm.split === undefined,
+    consensus_possible: swarm.consensusPossible && swarm.split === undefined,
     status: statusOf(member),
     problems: member.problems(),
     connectivity: connectivityAnswer(committee, swarm.connectivity),

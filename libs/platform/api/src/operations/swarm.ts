@@ -21,6 +21,9 @@ import { attestation, WAITING_MAX } from './state-fields';
 
 const PROBLEM_CODES = [
   'execution_failed',
+  'states_differ',
+  'checkpoint_blocked',
+  'byzantine_member',
   'genesis_mismatch',
   'no_peer_responds',
   'reconnect_failed',
@@ -91,6 +94,7 @@ const health = z.object({
     z.array(base64url),
     'The signing keys that this node can use: its own, and the next one.',
   ),
+  release: added('0.6.0', text, "The version of this member's software."),
   clock: added('0.2.0', whole, "The system clock of the member's machine, in milliseconds since 1970."),
   time: added(
     '0.2.0',
