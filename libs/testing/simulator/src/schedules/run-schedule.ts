@@ -90,7 +90,12 @@ export function runSchedule(
 /** Collects the result of a cluster's run. */
 function resultOf(seed: number, cluster: Cluster): ScheduleResult {
   const { options, violations, trace, agreement, requests, admissions, conduct, network, witness } = cluster;
-  const views = cluster.correctMembers.map((member) => member.engine?.state().view ?? 0);
+  const views = cluster.correctMembers.map(({ engine }) => {
+    if (engine === undefined) return 0;
+    const { view } = engine.state();
+    // Long terms skip most of their views.
+    return engine.committee.hasLongTerms ? engine.committee.termOf(view) : view;
+  });
   return {
     seed,
     options,
