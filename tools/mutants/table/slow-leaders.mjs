@@ -29,7 +29,14 @@ export const SLOW_LEADERS = [
     name: 'one-request-excuses-all',
     section: '3.8',
     rule: 'A leader is allowed time only for the fraction of the waiting requests that it serves.',
-    patches: [patch('pbft/leader-pace', ' * (1 - this.waiting.size / before)', '')],
+    patches: [patch('pbft/leader-pace', 'requestMs * served', 'requestMs')],
+    killers: [test('pbft/leader-pace')],
+  },
+  {
+    name: 'last-requests-earn-more',
+    section: '3.8',
+    rule: 'A leader earns no more time by ordering the waiting requests one by one.',
+    patches: [patch('pbft/leader-pace', 'if (count < waiting.size) ', '')],
     killers: [test('pbft/leader-pace')],
   },
   {
@@ -51,6 +58,13 @@ export const SLOW_LEADERS = [
     section: '3.8',
     rule: 'After the term, the request of a single member ends the view.',
     patches: [patch('pbft/terms', 'this.counts(request, touch)', 'false')],
+    killers: [test('pbft/terms')],
+  },
+  {
+    name: 'lag-keeps-leader',
+    section: '3.8',
+    rule: 'A leader cannot keep its view by keeping a member behind the stable checkpoint.',
+    patches: [patch('pbft/terms', '(this.term?.stable ?? 0)', 'this.context.stable')],
     killers: [test('pbft/terms')],
   },
   {
@@ -91,10 +105,24 @@ export const SLOW_LEADERS = [
     ],
   },
   {
+    name: 'timed-envelope-waits-in-backlog',
+    section: '3.8',
+    rule: "A leader proposes the envelope for which another member's timer runs, ahead of its backlog.",
+    patches: [patch('member/transfer/catch-up', 'context.pool.expedite(oldest, sender)', 'void oldest')],
+    killers: [test('pbft/terms')],
+  },
+  {
+    name: 'fetched-envelopes-delay-supplier',
+    section: '3.8',
+    rule: 'A fetched envelope does not join the backlog of its supplier.',
+    patches: [patch('consensus/pool', 'origin === undefined || isFetched', 'origin === undefined')],
+    killers: [test('consensus/pool')],
+  },
+  {
     name: 'first-relay-owns-envelope',
     section: '3.8',
     rule: 'An envelope belongs to the backlog of each member that relays it.',
-    patches: [patch('consensus/pool', 'if (known.origin !== origin)', 'if (false)')],
+    patches: [patch('consensus/pool', 'known.backlog !== origin', 'false')],
     killers: [test('consensus/pool')],
   },
   {
