@@ -23,7 +23,7 @@ interface ScheduleStats {
   readonly sequences: number;
   readonly decided: number;
   readonly admitted: number;
-  /** The highest view of any correct member. */
+  /** The highest view of any correct member, or the highest term if terms are long and skip most views. */
   readonly view: number;
   /** The number of members against which a proof was found. */
   readonly accused: number;
@@ -90,11 +90,11 @@ export function runSchedule(
 /** Collects the result of a cluster's run. */
 function resultOf(seed: number, cluster: Cluster): ScheduleResult {
   const { options, violations, trace, agreement, requests, admissions, conduct, network, witness } = cluster;
+  const { committee } = cluster;
   const views = cluster.correctMembers.map(({ engine }) => {
-    if (engine === undefined) return 0;
-    const { view } = engine.state();
-    // Long terms skip most of their views.
-    return engine.committee.hasLongTerms ? engine.committee.termOf(view) : view;
+    const view = engine?.state().view;
+    if (view === undefined) return 0;
+    return committee.hasLongTerms ? committee.termOf(view) : view;
   });
   return {
     seed,
