@@ -202,7 +202,6 @@ describe('replacement of one organisation of four', () => {
       party.receive(omega);
     }
     await omega.run(trust);
-    omega.start(run);
     for (const line of guide('Change the routes'))
       await each(three, (party) => party.logs(/Server is ready/, () => party.run(line)));
     await decide(three);
@@ -211,7 +210,8 @@ describe('replacement of one organisation of four', () => {
       for (const party of three) expect(await party.call('cluster/status')).toMatchObject({ healthy_nodes: 3 });
       return true;
     });
-    await expect(alpha.run('concordat party add omega')).rejects.toThrow('needs 4 votes');
+    expect((await alpha.attempt('concordat party add omega --json')).err).toMatch(/NO_QUORUM.*would need 4 votes/s);
+    omega.start(run);
 
     const [replace = ''] = guide('Change the member table');
     expect(await alpha.attempt(replace)).toMatchObject({ exitCode: PENDING });

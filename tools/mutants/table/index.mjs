@@ -46,6 +46,7 @@ import { LASTING_ACTIONS } from './lasting-actions.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
 import { QUIET } from './quiet.mjs';
+import { SPLIT_STATES } from './split-states.mjs';
 import { SLOW_LEADERS } from './slow-leaders.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MCP_PROXY } from './mcp-proxy.mjs';
@@ -55,6 +56,7 @@ import { OUTCOMES } from './outcomes.mjs';
 import { OPERATOR_APPROVALS } from './operator-approvals.mjs';
 import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
+import { QUORUM_CHECK } from './quorum-check.mjs';
 import { ROOM } from './room.mjs';
 import { SANDBOX } from './sandbox.mjs';
 import { SANDBOX_VERSIONS } from './sandbox-versions.mjs';
@@ -157,6 +159,7 @@ export const MUTANTS = [
   ...MAINTENANCE,
   ...QUIET,
   ...SLOW_LEADERS,
+  ...SPLIT_STATES,
   ...MCP_AND_HOOK,
   ...MCP_PROXY,
   ...UNKNOWN_OUTCOMES,
@@ -206,6 +209,7 @@ export const MUTANTS = [
   ...CLIENT_NAMES,
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,
+  ...QUORUM_CHECK,
   ...PAGE_TREE,
   ...ROOM,
   ...SANDBOX,

@@ -23,8 +23,10 @@ import { MEMBER_OPTIONS, type MemberOptions } from '../member/member-options';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { processMemory } from '../member/memory-budget';
 import { createRelay } from '../member/network-port';
+import { PeerReleases } from '../member/peer-releases';
 import { QuotaWatch } from '../member/quota-watch';
 import { sampleMetrics } from '../member/sample-metrics';
+import { askHealth, NodeSurvey } from '../member/node-survey';
 import { askOrchestrator } from '../requests/ask-orchestrator';
 import { askValidator } from '../requests/ask-validator';
 import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';
@@ -68,8 +70,10 @@ export class ConsensusMember implements MemberPort {
   readonly askOrchestrator: MemberPort['askOrchestrator'];
   readonly memory = processMemory();
   readonly confirmations: EpochConfirmations;
+  readonly survey: NodeSurvey;
   readonly disk: MemberDisk;
   readonly quotas: QuotaWatch;
+  readonly releases: PeerReleases;
   willStop = false;
   isLeaving = false;
   halt: ExecutionHalt | undefined;
@@ -123,9 +127,11 @@ export class ConsensusMember implements MemberPort {
 
     // These components use the member as a whole.
     this.confirmations = new EpochConfirmations(this, askToConfirm(network.peerBus, swarm));
+    this.survey = new NodeSurvey(this, askHealth(bus, swarm));
     this.clientSweeper = buildSweeper(this, requests.order, (time) => host.runtime.replica.expiredClients(time));
     this.disk = buildDisk(this, options, requests.order, () => host.retained());
     this.quotas = new QuotaWatch(this, logger);
+    this.releases = new PeerReleases(this, network.peerBus);
 
     back.connect({ host, totals, disk: this.disk, onExecutionFailed: (failure) => this.onExecutionFailed(failure) });
     metrics.bus.follow(bus);
@@ -204,6 +210,10 @@ export class ConsensusMember implements MemberPort {
 
   state(): ReplicaState {
     return this.host.runtime.replica.state();
+  }
+
+  publicKeys(): readonly Uint8Array[] {
+    return this.options.identity.keys.publicKeys();
   }
 
   evidence(): readonly Evidence[] {
@@ -289,6 +299,7 @@ export class ConsensusMember implements MemberPort {
     this.ballots.look();
     this.shared.look();
     this.clientSweeper.check();
+    this.releases.check();
     this.network.clocks.look();
     this.observers.saveIfDue();
     this.load.utilization.sample();
