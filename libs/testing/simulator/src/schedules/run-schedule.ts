@@ -23,7 +23,7 @@ interface ScheduleStats {
   readonly sequences: number;
   readonly decided: number;
   readonly admitted: number;
-  /** The highest view of any correct member. */
+  /** The highest view of any correct member, or the highest term if terms are long and skip most views. */
   readonly view: number;
   /** The number of members against which a proof was found. */
   readonly accused: number;
@@ -90,7 +90,12 @@ export function runSchedule(
 /** Collects the result of a cluster's run. */
 function resultOf(seed: number, cluster: Cluster): ScheduleResult {
   const { options, violations, trace, agreement, requests, admissions, conduct, network, witness } = cluster;
-  const views = cluster.correctMembers.map((member) => member.engine?.state().view ?? 0);
+  const { committee } = cluster;
+  const views = cluster.correctMembers.map(({ engine }) => {
+    const view = engine?.state().view;
+    if (view === undefined) return 0;
+    return committee.hasLongTerms ? committee.termOf(view) : view;
+  });
   return {
     seed,
     options,
