@@ -71,8 +71,11 @@ export class Pool {
   private readonly unproposed: readonly Map<Digest, Entry>[] = PRIORITIES.map(() => new Map<Digest, Entry>());
   /** The envelopes for which another member has waited a long time. They form a backlog of their own. */
   private readonly overdue = new Map<Digest, Entry>();
+  /** The envelopes that this member has admitted and does not offer for ordering yet. */
+  private readonly held = new Set<Entry>();
   private readonly shares = new Map<MemberIndex, Share>();
   private readonly fairOrder = new FairOrder<Backlog>();
+  private totalBytes = 0;
   private heldBytes = 0;
   private unproposedRequests = 0;
   private unproposedBytes = 0;
@@ -86,7 +89,12 @@ export class Pool {
   }
 
   get bytes(): number {
-    return this.heldBytes;
+    return this.totalBytes;
+  }
+
+  /** The bytes of the envelopes that are not held. */
+  get releasedBytes(): number {
+    return this.totalBytes - this.heldBytes;
   }
 
   /** The time since which the oldest envelope has waited in this epoch. Undefined if the pool is empty. */
@@ -154,7 +162,7 @@ export class Pool {
    */
   expedite(id: Digest): void {
     const entry = this.entries.get(id);
-    if (entry !== undefined && entry.proposedAt === undefined) this.overdue.set(id, entry);
+    if (entry !== undefined && this.isQueued(entry)) this.overdue.set(id, entry);
   }
 
   /**
@@ -164,6 +172,26 @@ export class Pool {
   setCommon(id: Digest, isCommon: boolean): void {
     if (isCommon && this.entries.has(id)) this.common.add(id);
     else this.common.delete(id);
+  }
+
+  /** Keeps a new envelope out of batches, timers and STATUS, until it is released or seen in a proposal. */
+  hold(id: Digest): void {
+    const entry = this.entries.get(id);
+    if (entry === undefined) return;
+    this.dequeue(entry);
+    this.common.delete(id);
+    this.held.add(entry);
+    this.heldBytes += entry.envelope.bytes.length;
+  }
+
+  /** Makes a held envelope wait like any other, and returns it. Returns undefined if the envelope is not held. */
+  release(id: Digest): Envelope | undefined {
+    const entry = this.entries.get(id);
+    if (entry === undefined || !this.held.has(entry)) return undefined;
+    this.dequeue(entry);
+    this.queue(entry);
+    this.common.add(id);
+    return entry.envelope;
   }
 
   /** Returns the envelope with this id, if it is in the pool. */
@@ -210,7 +238,7 @@ export class Pool {
     const tryTake = (entry: Entry, requestLimit: number): boolean => {
       const { envelope } = entry;
       const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.envelope;
-      if (bytes + size > bytesMax || (taken.length > 0 && requests + envelope.summary.count > requestLimit))
+      if (taken.length > 0 && (bytes + size > bytesMax || requests + envelope.summary.count > requestLimit))
         return false;
       taken.push(envelope);
       requests += envelope.summary.count;
@@ -236,7 +264,7 @@ export class Pool {
       const limit = requests + requestsMax / OLDEST_SHARE;
       for (const entry of this.entries.values()) {
         if (requests >= Math.min(limit, requestsMax)) return;
-        if (entry.proposedAt === undefined && !tryTake(entry, requestsMax)) return;
+        if (this.isQueued(entry) && !tryTake(entry, requestsMax)) return;
       }
     };
     // Alternate between batches that start with the oldest envelopes and batches that start with the backlogs.
@@ -267,7 +295,7 @@ export class Pool {
     for (const queue of this.unproposed) queue.clear();
     this.unproposedRequests = 0;
     this.unproposedBytes = 0;
-    for (const entry of this.entries.values()) this.queue(entry);
+    for (const entry of this.entries.values()) if (!this.held.has(entry)) this.queue(entry);
   }
 
   /**
@@ -300,7 +328,7 @@ export class Pool {
     this.entries.delete(id);
     this.common.delete(id);
     this.dequeue(entry);
-    this.heldBytes -= entry.envelope.bytes.length;
+    this.totalBytes -= entry.envelope.bytes.length;
     const share = entry.origin === undefined ? undefined : this.shares.get(entry.origin);
     if (share === undefined) return;
     share.envelopes--;
@@ -317,7 +345,7 @@ export class Pool {
       else backlog.push(entry);
     };
     for (const entry of this.entries.values()) {
-      if (entry.proposedAt !== undefined) continue;
+      if (!this.isQueued(entry)) continue;
       add(entry.origin ?? 'proposals', entry);
       entry.alsoFrom?.forEach((member) => add(member, entry));
     }
@@ -337,7 +365,7 @@ export class Pool {
     this.entries.set(envelope.id, entry);
     this.common.add(envelope.id);
     this.queue(entry);
-    this.heldBytes += envelope.bytes.length;
+    this.totalBytes += envelope.bytes.length;
     if (origin !== undefined) {
       const share = this.shares.get(origin) ?? { envelopes: 0, bytes: 0 };
       share.envelopes++;
@@ -362,8 +390,14 @@ export class Pool {
     this.unproposedBytes += entry.envelope.bytes.length;
   }
 
-  /** Removes the entry from the queue of unproposed envelopes, if it is there. */
-  private dequeue({ envelope, priority }: Entry): void {
+  private isQueued(entry: Entry): boolean {
+    return entry.proposedAt === undefined && !this.held.has(entry);
+  }
+
+  /** Removes the entry from the unproposed or the held envelopes, if it is there. */
+  private dequeue(entry: Entry): void {
+    const { envelope, priority } = entry;
+    if (this.held.delete(entry)) this.heldBytes -= envelope.bytes.length;
     this.overdue.delete(envelope.id);
     if (this.unproposed[priority]?.delete(envelope.id) !== true) return;
     this.unproposedRequests -= envelope.summary.count;

@@ -89,7 +89,8 @@ export class HotstuffCatchUp implements EngineCatchUp {
     if (proposal !== undefined && view <= context.view && sender !== proposal.sender) {
       const has = slots.find((slot) => slot.sequence === proposal.sequence)?.flags ?? 0;
       const lacks = view < context.view || (has & SLOT_FLAGS.batch) === 0;
-      if (lacks && this.resends.allow(sender, proposal.sequence, context.at)) this.forward(sender, proposal);
+      if (lacks && this.resends.allow(sender, proposal.sequence, context.at, context.transit.ms))
+        this.forward(sender, proposal);
     }
     const { vote } = this.own;
     if (vote?.view === context.view && context.committee.leaderOf((vote.view + 1) as View) === sender)

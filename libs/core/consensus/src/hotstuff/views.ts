@@ -293,9 +293,9 @@ export class Views {
 
   /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
   private extendOrGiveUp(touch: Connectivity): void {
-    const { at, timeouts, view } = this.context;
+    const { at, timeouts, transit, view } = this.context;
     const { paceLeftMs } = this;
-    const lengthMs = Math.max(this.shortenedFromMs, timeouts.leastViewMs(this.areLeadersReachable(touch)));
+    const lengthMs = Math.max(this.shortenedFromMs, timeouts.leastViewMs(this.areLeadersReachable(touch), transit.ms));
     const leftMs = (this.timed?.startedAt ?? -Infinity) + lengthMs - at;
     const delayMs = Math.ceil(Math.min(leftMs, paceLeftMs, timeouts.viewMs * ABSENT_SHARE));
     if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
@@ -307,8 +307,8 @@ export class Views {
    * are not. Otherwise the swarm would wait a full timeout every time that a crashed member is due to lead.
    */
   private areLeadersReachable(touch: Connectivity): boolean {
-    const { committee, view, leader, timeouts } = this.context;
-    const { heartbeatGraceMs } = timeouts;
+    const { committee, view, leader, timeouts, transit } = this.context;
+    const heartbeatGraceMs = timeouts.heartbeatGraceMs + transit.silenceMs;
     const next = committee.leaderOf((view + 1) as View);
     return touch.isReachable(leader, heartbeatGraceMs) && touch.isReachable(next, heartbeatGraceMs);
   }

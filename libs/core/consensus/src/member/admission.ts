@@ -52,6 +52,7 @@ export class Admission {
   onRelayed(envelope: Authentic, origin: MemberIndex): void {
     if (this.isForgotten(envelope)) return;
     this.admit(envelope, origin);
+    this.context.pool.release(envelope.id);
     this.context.pool.setCommon(envelope.id, true);
     if (this.catchUp.wasAskedFor(envelope.id)) this.context.pool.expedite(envelope.id);
   }

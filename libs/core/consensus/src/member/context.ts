@@ -29,6 +29,7 @@ import type { ReplicaConfig } from '../replica-config';
 import type { ReplayFilter } from './replay-filter';
 import { SignedVotes } from './signed-votes';
 import { Timeouts } from './timeouts';
+import { Transit } from './transit';
 
 /**
  * The state that all components of a member share: its identity, view and window, and the effects of the current step.
@@ -57,8 +58,8 @@ export class Context {
    * state transfer.
    */
   oldest = 1 as Sequence;
-  readonly batchSize: BatchSize;
   readonly certifier: Certifier;
+  readonly transit: Transit = new Transit(this);
   /** Compares the signatures of other members to detect equivocation. */
   readonly signedVotes = new SignedVotes(this);
   /** True if this member's votes count. An observer or an isolated member only follows the log. */
@@ -84,8 +85,12 @@ export class Context {
     this.certifier = new Certifier(committee, addShares);
     this.stable = committee.table.baseSequence;
     this.votes = committee.isVoter(self);
-    const { batchRequestsMax, batchBytesMax } = committee.table;
-    this.batchSize = { requestsMax: Math.min(config.batchSize, batchRequestsMax), bytesMax: batchBytesMax };
+  }
+
+  /** The size at which a batch is full now. A single envelope may exceed it. */
+  get batchSize(): BatchSize {
+    const requestsMax = Math.min(this.config.batchSize, this.committee.table.batchRequestsMax);
+    return { requestsMax, bytesMax: this.transit.messageBytesMax };
   }
 
   /** The current time on a clock that runs only while this member is idle or serves callers. */

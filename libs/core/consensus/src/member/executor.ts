@@ -66,6 +66,7 @@ export class Executor {
       if (own.some((outcome) => outcome === OUTCOMES.expired || outcome === OUTCOMES.refused))
         this.remember(envelope.id);
     }
+    if (batch !== undefined) context.transit.onExecuted(batch.size);
     this.decisions.onExecuted(sequence, batch?.envelopes ?? []);
     this.checkpoints.onExecuted(sequence);
     return true;

@@ -101,6 +101,7 @@ export class MemberReplica implements Replica {
         catchUp.reconcile();
         break;
       case 'drained':
+        relay.release();
         engine.propose();
         relay.onDrained();
         break;
@@ -245,6 +246,7 @@ export class MemberReplica implements Replica {
   private settle(): void {
     const { context, engine, executor, reconfiguration, catchUp, relay } = this.components;
     const moved = executor.run();
+    context.transit.update();
     const low = this.kept;
     if (moved || context.stable > this.adopted) engine.dropNeedless();
     this.adopted = context.stable;

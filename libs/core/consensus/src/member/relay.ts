@@ -1,5 +1,6 @@
 import {
   BATCH_OVERHEAD_BYTES,
+  PRIORITIES,
   supports,
   type Digest,
   type Envelope,
@@ -9,6 +10,7 @@ import {
 } from '@concordat/protocol';
 import type { Context } from './context';
 import type { LeaderWatch } from './engine';
+import { RelayWindow } from './relay-window';
 
 /** Envelopes that arrive within this many milliseconds after a relay are sent together in the next relay. */
 const RELAY_INTERVAL_MS = 5;
@@ -36,11 +38,8 @@ export class Relay {
    * slow leader.
    */
   private readonly leaderOnly = new Map<Digest, number>();
-  /**
-   * The envelopes that were sent only to the leader and then appeared in a proposal. They are still tracked, because
-   * the proposal may have reached only this member and could be lost in a view change. The set is pruned at each tick.
-   */
-  private readonly proposed = new Set<Digest>();
+  /** One window for each priority, so that an urgent envelope does not wait for a burst of others. */
+  private readonly windows: readonly RelayWindow[];
   private leaderOnlyView = 0 as View;
   private relayedAt = -Infinity;
   /** The envelope whose time in the pool is being measured, and the result for the previous one. */
@@ -56,11 +55,21 @@ export class Relay {
     private readonly leaderWatch?: LeaderWatch,
   ) {
     const { table } = context.committee;
+    this.windows = PRIORITIES.map(() => new RelayWindow(context));
     this.asksLeaderFirst = table.engine === 'pbft' && supports(table, 'leaderFirstRelay');
   }
 
   /** Queues an envelope that this member has admitted. */
   add(envelope: Envelope): void {
+    if (this.windows[envelope.summary.priority]?.add(envelope) !== false) this.queue(envelope);
+  }
+
+  /** Queues the held envelopes for which there is room. Runs at the end of an event-loop turn, before a proposal. */
+  release(): void {
+    for (const window of this.windows) for (const envelope of window.release()) this.queue(envelope);
+  }
+
+  private queue(envelope: Envelope): void {
     const { relaysToLeaderOnly, context } = this;
     this.sample ??= { id: envelope.id, addedAt: context.at };
     if (context.leads) this.leaderWatch?.onSent([envelope]);
@@ -100,14 +109,13 @@ export class Relay {
    * envelopes that are not due yet. Most requests are proposed before the next tick, so they never need a timer.
    */
   onTick(): void {
-    const { at, pool } = this.context;
+    const { at, transit } = this.context;
     const due: Envelope[] = [];
-    for (const id of this.proposed) if (pool.get(id) === undefined) this.proposed.delete(id);
+    for (const window of this.windows) window.dropFinished();
     for (const [id, dueAt] of this.leaderOnly) {
-      if (pool.proposedAt(id) !== undefined) this.proposed.add(id);
-      const envelope = this.proposed.has(id) ? undefined : pool.get(id);
-      if (envelope !== undefined && dueAt > at) {
-        this.wakeAt(dueAt);
+      const envelope = this.unproposed(id);
+      if (envelope !== undefined && transit.proposedBy(dueAt) > at) {
+        this.wakeAt(transit.proposedBy(dueAt));
         break;
       }
       this.leaderOnly.delete(id);
@@ -118,15 +126,24 @@ export class Relay {
 
   /**
    * Runs after every event. When the view or the epoch is ending, broadcasts all envelopes that only the leader has
-   * received, because the next leader lacks them.
+   * received, because the next leader lacks them. A proposal has already delivered the others. If it reached only this
+   * member, the peers fetch its envelopes when STATUS lists them.
    */
   update(): void {
-    const { pool, view } = this.context;
-    if (this.leaderOnly.size + this.proposed.size === 0 || (this.relaysToLeaderOnly && view === this.leaderOnlyView))
-      return;
-    this.send([...this.proposed, ...this.leaderOnly.keys()].flatMap((id) => pool.get(id) ?? []));
-    this.proposed.clear();
+    const { boundary, transit, view } = this.context;
+    if (this.leaderOnly.size === 0 || (this.relaysToLeaderOnly && view === this.leaderOnlyView)) return;
+    // A large broadcast would delay the view change itself, and only the next leader needs the envelopes.
+    const isLarge = boundary === 0 && transit.ms > 0;
+    if (isLarge && !this.relaysToLeaderOnly) return;
+    const envelopes = [...this.leaderOnly.keys()].flatMap((id) => this.unproposed(id) ?? []);
     this.leaderOnly.clear();
+    if (isLarge) this.sendToLeader(envelopes);
+    else this.send(envelopes);
+  }
+
+  private unproposed(id: Digest): Envelope | undefined {
+    const { pool } = this.context;
+    return pool.proposedAt(id) === undefined ? pool.get(id) : undefined;
   }
 
   private get relaysToLeaderOnly(): boolean {
@@ -150,9 +167,7 @@ export class Relay {
   }
 
   private dropProposed(): void {
-    const { pool } = this.context;
-    for (const id of this.unrelayed.keys())
-      if (pool.get(id) === undefined || pool.proposedAt(id) !== undefined) this.unrelayed.delete(id);
+    for (const id of this.unrelayed.keys()) if (this.unproposed(id) === undefined) this.unrelayed.delete(id);
   }
 
   private wakeAt(endsAt: number): void {
@@ -162,15 +177,18 @@ export class Relay {
   }
 
   private relay(): void {
-    const { at, leader, leads } = this.context;
+    const { at, leads } = this.context;
     const envelopes = [...this.unrelayed.values()];
     this.unrelayed.clear();
     this.relayedAt = at;
     this.leaderWatch?.onSent(envelopes);
-    if (this.relaysToLeaderOnly && !leads) {
-      this.send(envelopes, leader);
-      for (const envelope of envelopes) this.markLeaderOnly(envelope);
-    } else this.send(envelopes);
+    if (this.relaysToLeaderOnly && !leads) this.sendToLeader(envelopes);
+    else this.send(envelopes);
+  }
+
+  private sendToLeader(envelopes: readonly Envelope[]): void {
+    if (!this.context.leads) this.send(envelopes, this.context.leader);
+    for (const envelope of envelopes) this.markLeaderOnly(envelope);
   }
 
   private markLeaderOnly({ id }: Envelope): void {
@@ -187,7 +205,8 @@ export class Relay {
   /** Sends the envelopes in as few messages as possible, to one member or, by default, to all. */
   private send(all: readonly Envelope[], to?: MemberIndex): void {
     const { context } = this;
-    const { batchBytesMax, batchRequestsMax } = context.committee.table;
+    const { batchRequestsMax } = context.committee.table;
+    const { messageBytesMax } = context.transit;
     let envelopes: Envelope[] = [];
     let bytes: number = BATCH_OVERHEAD_BYTES.batch;
     const emit = (): void => {
@@ -200,7 +219,7 @@ export class Relay {
     for (const envelope of all) {
       if (to === undefined) context.pool.setCommon(envelope.id, true);
       const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.envelope;
-      if (bytes + size > batchBytesMax || envelopes.length >= batchRequestsMax) emit();
+      if (bytes + size > messageBytesMax || envelopes.length >= batchRequestsMax) emit();
       envelopes.push(envelope);
       bytes += size;
     }

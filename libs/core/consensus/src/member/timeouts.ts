@@ -40,10 +40,11 @@ export class Timeouts {
   }
 
   /** PBFT: the least time that a reachable leader gets for a request. It does not double. */
-  get leastProgressMs(): number {
+  leastProgressMs(transitMs: number): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
-    if (isPhaseTimeoutFixed === true || !this.isBusy()) return 0;
-    return Math.min(TIMEOUTS_WHILE_BUSY * phaseTimeoutMs, viewChangeTimeoutMaxMs);
+    if (isPhaseTimeoutFixed === true) return 0;
+    const busyMs = this.isBusy() ? TIMEOUTS_WHILE_BUSY * phaseTimeoutMs : 0;
+    return Math.min(Math.max(busyMs, transitMs > 0 ? phaseTimeoutMs + transitMs : 0), viewChangeTimeoutMaxMs);
   }
 
   /** PBFT: the time to wait for NEW-VIEW. */
@@ -59,12 +60,13 @@ export class Timeouts {
   }
 
   /** HotStuff: the least time for a view. Under load, both the proposal and the votes can meet a member that pauses. */
-  leastViewMs(areLeadersReachable: boolean): number {
+  leastViewMs(areLeadersReachable: boolean, transitMs = 0): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
     if (isPhaseTimeoutFixed === true) return 0;
     // A longer time for an expected pause would let a slow leader halve the throughput.
     const mayPause = this.expectsPause() || (areLeadersReachable && this.isBusy());
-    return mayPause ? doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs) : 0;
+    const pauseMs = mayPause ? doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs) : 0;
+    return Math.max(pauseMs, areLeadersReachable && transitMs > 0 ? this.viewMs + transitMs : 0);
   }
 
   /** HotStuff: the time by which the views of one pair of leaders may be late in total. */

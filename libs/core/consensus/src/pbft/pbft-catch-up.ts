@@ -5,6 +5,7 @@ import {
   type Committee,
   type Fetch,
   type MemberIndex,
+  type PrePrepare,
   type Sequence,
   type Signed,
   type SlotStatus,
@@ -82,9 +83,22 @@ export class PbftCatchUp implements EngineCatchUp {
       if (prepare !== undefined) this.forward(message.sender, prepare);
       const proposal =
         (has & SLOT_FLAGS.batch) === 0 ? this.ownVotes.signedVote('prePrepare', message.view, sequence) : undefined;
-      if (proposal !== undefined && this.resends.allow(message.sender, sequence, context.at))
-        this.forward(message.sender, proposal);
+      if (proposal?.kind === 'prePrepare' && this.isLost(proposal, message)) this.forward(message.sender, proposal);
     }
+  }
+
+  /**
+   * Returns true if a proposal that the sender of a STATUS lacks is no longer in transit. A link delivers in order, so
+   * a later proposal at the sender proves the loss.
+   */
+  private isLost({ sequence, batch }: PrePrepare, { sender, slots }: Status): boolean {
+    const { at, ledger, transit } = this.context;
+    const isOvertaken = slots.some((slot) => slot.sequence > sequence && (slot.flags & SLOT_FLAGS.batch) !== 0);
+    if (isOvertaken) return this.resends.allow(sender, sequence, at, 0);
+    if (sequence > ledger.executed) return this.resends.allow(sender, sequence, at, transit.ms);
+    // The quorum has gone on without the sender, so the queue on its link can have any length. The sender will fetch
+    // the decision if this member's STATUS arrives before the proposal.
+    return transit.msFor(batch?.size ?? 0) === 0 && this.resends.allow(sender, sequence, at, 0);
   }
 
   answer(message: Verified<Fetch>, takeBytes: TakeBytes): void {

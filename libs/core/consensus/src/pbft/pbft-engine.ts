@@ -109,7 +109,7 @@ export class PbftEngine implements Engine {
   onTimer(timer: TimerId, touch: Connectivity): void {
     const { context } = this;
     if (timer === 'commit') this.agreement.onCommitTimer();
-    if (timer === 'new-view') this.viewChanges.onNewViewTimeout();
+    if (timer === 'new-view' && this.progress.isNewViewOverdue()) this.viewChanges.onNewViewTimeout();
     if (timer !== 'progress' || !context.active || !this.progress.expectsProgress) return;
     if (this.progress.isLeadersFault(touch)) this.viewChanges.ask((context.view + 1) as View, 'timeout');
   }

@@ -98,12 +98,12 @@ export class Progress {
    * leader a full timeout once it has recovered.
    */
   isLeadersFault(touch: Connectivity): boolean {
-    const { config, leader } = this.context;
+    const { config, leader, transit } = this.context;
     const { isOutOfTouch } = touch;
     this.allowForLoad();
     if (isOutOfTouch) this.startTimer('progress', config.statusIntervalMs);
     else if (this.excused) this.startProgressTimer();
-    else if (this.extensionMs > 0 && touch.isReachable(leader)) this.extend();
+    else if (this.extensionMs > 0 && touch.isReachable(leader, transit.silenceMs)) this.extend();
     else return true;
     this.excused = isOutOfTouch;
     return false;
@@ -128,6 +128,15 @@ export class Progress {
     this.startTimer('new-view', this.doubled(this.context.timeouts.newViewMs, Math.max(0, this.failedViews - 1)));
   }
 
+  /** Handles the expiry of the new-view timer. Returns false while NEW-VIEW may still wait behind large messages. */
+  isNewViewOverdue(): boolean {
+    const { at, config, transit } = this.context;
+    if (this.started?.timer !== 'new-view' || config.isViewChangeTimeoutFixed === true) return true;
+    const delayMs = Math.min(transit.ms, this.started.startedAt + this.started.lengthMs + transit.ms - at);
+    if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'new-view', delayMs });
+    return delayMs <= 0;
+  }
+
   viewEntered(): void {
     this.timed = undefined;
     this.running = false;
@@ -148,7 +157,8 @@ export class Progress {
 
   /** Runs when the timer expires, because a burst of calls can begin after the timer has started. */
   private allowForLoad(): void {
-    const addedMs = this.context.timeouts.leastProgressMs - this.grantedMs - this.extensionMs;
+    const { timeouts, transit } = this.context;
+    const addedMs = timeouts.leastProgressMs(transit.ms) - this.grantedMs - this.extensionMs;
     if (addedMs <= 0) return;
     this.extensionMs += addedMs;
     this.started &&= { ...this.started, lengthMs: this.started.lengthMs + addedMs };

@@ -32,7 +32,6 @@ export class Proposer {
   /** Proposes batches from the pool, as far as the pipeline depth and the window allow. */
   propose(): void {
     const { context } = this;
-    const { requestsMax, bytesMax } = context.batchSize;
     // Propose nothing while this leader's execution is behind the stable checkpoint. Such a leader cannot know which
     // requests are already executed. The backups will time out and replace it (Spec §3.4).
     if (context.ledger.executed < context.stable) return;
@@ -45,6 +44,7 @@ export class Proposer {
       this.mayOpen(this.nextSequence - 1 - context.ledger.executed)
     ) {
       const sequence = this.nextSequence;
+      const { requestsMax, bytesMax } = context.batchSize;
       const envelopes = context.pool.take(sequence, requestsMax, bytesMax);
       const batch = createBatch(context.hash, context.clock, envelopes);
       this.nextSequence = (sequence + 1) as typeof sequence;
@@ -74,8 +74,8 @@ export class Proposer {
    * batch, so that under load many requests share one round of votes.
    */
   private mayOpen(inFlight: number): boolean {
-    const { config, pool, committee } = this.context;
+    const { config, pool, transit } = this.context;
     if (inFlight < Math.min(config.eagerDepth, config.pipelineDepth)) return true;
-    return inFlight < config.pipelineDepth && pool.fills(config.batchSize, committee.table.batchBytesMax);
+    return inFlight < config.pipelineDepth && pool.fills(config.batchSize, transit.messageBytesMax);
   }
 }

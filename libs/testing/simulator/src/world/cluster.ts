@@ -306,6 +306,9 @@ export class Cluster {
         this.network.arrived(event);
         this.member(event.to).receive(event.packet);
         break;
+      case 'route':
+        this.network.route(event);
+        break;
       case 'submit':
         this.injector.submit(this.member(event.to), event.envelope);
         break;
@@ -341,6 +344,7 @@ export class Cluster {
       case 'change':
       case 'restart':
       case 'resume':
+      case 'route':
         return false;
       default: {
         const member = 'member' in event ? event.member : event.to;

@@ -8,7 +8,8 @@ import type { Packet } from './packet';
  */
 export type SimulatorEvent =
   | {
-      readonly kind: 'deliver';
+      /** A packet arrives at its receiver, or with `route` at the broker, if links are limited. */
+      readonly kind: 'deliver' | 'route';
       readonly from: MemberIndex;
       readonly to: MemberIndex;
       readonly packet: Packet;

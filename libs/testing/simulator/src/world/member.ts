@@ -249,15 +249,17 @@ export class SimulatedMember {
   }
 
   private network(): NetworkPort {
-    const { nodes, index, messageVerifier } = this.parts;
+    const { nodes, index, messageVerifier, network } = this.parts;
     return {
       broadcast: (message) => {
         const packet = messageVerifier.packetOf(message);
+        network.upload(index, packet, true);
         for (let to = 0; to < nodes; to++) if (to !== index) this.send(to as MemberIndex, message, packet);
         return packet.length;
       },
       send: (name, message) => {
         const [to, packet] = [nodeNumber(name), messageVerifier.packetOf(message)];
+        network.upload(index, packet, false);
         if (to !== undefined && to < nodes) this.send(to, message, packet);
         return packet.length;
       },

@@ -1,4 +1,5 @@
 import { getOrInsert, isRejection, type MemberIndex } from '@concordat/protocol';
+import { BrokerLinks } from './broker-links';
 import type { EventQueue } from './event-queue';
 import type { SimulatorEvent } from './events';
 import type { CountedFault, FaultWitness } from '../schedules/fault-coverage';
@@ -18,6 +19,8 @@ interface Held {
  * `delayMs` later.
  */
 export type BrokerListener = (from: MemberIndex, to: MemberIndex, packet: Packet, delayMs: number) => void;
+
+type Arrival = Extract<SimulatorEvent, { packet: Packet }>;
 
 /** The maximum number of packets that a clogged link buffers. */
 const HELD_MAX = 512;
@@ -45,6 +48,7 @@ export interface NetworkStats {
  */
 export class SimulatedNetwork {
   readonly stats: NetworkStats = { sent: 0, lost: 0, repeated: 0 };
+  readonly brokerLinks = new BrokerLinks();
   private readonly rules = new Set<NetworkRule>();
   /** The packets that each rule holds back until it ends. */
   private readonly held = new Map<NetworkRule, Held[]>();
@@ -89,6 +93,22 @@ export class SimulatedNetwork {
     this.options = { latencyMinMs, latencyMaxMs, lossRate: 0, repeatRate: 0, slowRate: 0, slowMs: 0 };
   }
 
+  /** Passes a packet over its sender's link. Call this once, and then `send` for each receiver. */
+  upload(from: MemberIndex, packet: Packet, isBroadcast: boolean): void {
+    const { brokerLinks, queue } = this;
+    if (!brokerLinks.areLimited) return;
+    brokerLinks.upload(from, packet.length, queue.now);
+    // NATS also returns a broadcast to its sender.
+    if (isBroadcast)
+      queue.schedule(brokerLinks.uploadMs(from, queue.now), { kind: 'route', from, to: from, packet, number: 0 });
+  }
+
+  /** Passes a packet from the broker over its receiver's link. */
+  route(arrival: Arrival): void {
+    const delayMs = this.brokerLinks.download(arrival.to, arrival.packet.length, this.queue.now);
+    if (arrival.to !== arrival.from) this.queue.schedule(delayMs, { ...arrival, kind: 'deliver' });
+  }
+
   /** Sends a packet, subject to the active rules and the random faults. */
   send(from: MemberIndex, to: MemberIndex, packet: Packet): void {
     const { options, random } = this;
@@ -125,7 +145,7 @@ export class SimulatedNetwork {
   }
 
   /** Records a packet's arrival, and counts a reordering if a later packet on the same link arrived first. */
-  arrived({ from, to, packet, number }: Extract<SimulatorEvent, { kind: 'deliver' }>): void {
+  arrived({ from, to, packet, number }: Arrival): void {
     const link = this.linkOf(from, to);
     if (number < link.arrived) this.note('reorder', from, to, packet);
     else link.arrived = number;
@@ -139,7 +159,9 @@ export class SimulatedNetwork {
     // that a member sees at the same time can still arrive in different orders.
     const latency = random.between(options.latencyMinMs * 4, options.latencyMaxMs * 4) / 4;
     const number = ++this.linkOf(from, to).sent;
-    this.queue.schedule(latency + slow + extraMs, { kind: 'deliver', from, to, packet, number });
+    const kind = this.brokerLinks.areLimited ? 'route' : 'deliver';
+    const uploadMs = this.brokerLinks.uploadMs(from, this.queue.now);
+    this.queue.schedule(uploadMs + latency + slow + extraMs, { kind, from, to, packet, number });
   }
 
   /**

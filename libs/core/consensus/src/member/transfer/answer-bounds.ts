@@ -1,4 +1,4 @@
-import type { MemberIndex, Millis, Sequence } from '@concordat/protocol';
+import { getOrInsert, type MemberIndex, type Millis, type Sequence } from '@concordat/protocol';
 
 /** The maximum number of decided sequences that one FETCH requests. */
 export const FETCH_DECIDED_MAX = 32;
@@ -40,25 +40,27 @@ export class FetchRateLimit<Key = MemberIndex> {
 }
 
 /**
- * Tracks when each proposal was last resent to each member. The size is bounded by the number of slots that a STATUS
+ * Decides when a proposal that a member lacks is resent to it. The size is bounded by the number of slots that a STATUS
  * can list.
  */
 export class Resends {
-  private readonly sentAt = new Map<MemberIndex, Map<Sequence, Millis>>();
+  /** The time from which each proposal may be resent to each member, if nothing is in transit. */
+  private readonly dueAt = new Map<MemberIndex, Map<Sequence, number>>();
 
-  /** Returns true, and records the time, if the proposal for this sequence may be resent to the member now. */
-  allow(member: MemberIndex, sequence: Sequence, at: Millis): boolean {
-    const slots = this.sentAt.get(member) ?? new Map<Sequence, Millis>();
-    this.sentAt.set(member, slots);
-    const last = slots.get(sequence);
-    if (last !== undefined && at - last < PROPOSAL_INTERVAL_MS) return false;
-    slots.set(sequence, at);
+  /**
+   * Records that the member lacks the proposal for this sequence. Returns true if the proposal must be resent now,
+   * because it has been missing for longer than `transitMs`.
+   */
+  allow(member: MemberIndex, sequence: Sequence, at: Millis, transitMs: number): boolean {
+    const slots = getOrInsert(this.dueAt, member, () => new Map<Sequence, number>());
+    if (at < getOrInsert(slots, sequence, () => at) + transitMs) return false;
+    slots.set(sequence, at + PROPOSAL_INTERVAL_MS);
     return true;
   }
 
   /** Drops the entries for sequences that the member has executed. */
   forget(member: MemberIndex, through: Sequence): void {
-    const slots = this.sentAt.get(member);
+    const slots = this.dueAt.get(member);
     if (slots === undefined) return;
     for (const sequence of slots.keys()) if (sequence <= through) slots.delete(sequence);
   }
