@@ -308,9 +308,8 @@ export class Views {
    */
   private areLeadersReachable(touch: Connectivity): boolean {
     const { committee, view, leader, timeouts, transit } = this.context;
-    const heartbeatGraceMs = timeouts.heartbeatGraceMs + transit.silenceMs;
-    const next = committee.leaderOf((view + 1) as View);
-    return touch.isReachable(leader, heartbeatGraceMs) && touch.isReachable(next, heartbeatGraceMs);
+    const leaders = [leader, committee.leaderOf((view + 1) as View)];
+    return leaders.every((member) => touch.isReachable(member, timeouts.heartbeatGraceMs + transit.silenceMs(member)));
   }
 
   private startTimer(lengthMs: number, delayMs = lengthMs): void {

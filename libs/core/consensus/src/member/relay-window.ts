@@ -19,6 +19,7 @@ export class RelayWindow {
 
   /** Returns true if a newly admitted envelope is released at once. Otherwise, `release` returns it later. */
   add(envelope: Envelope): boolean {
+    this.measure();
     if (this.held.size === 0 && this.hasRoom) {
       this.count(envelope);
       return true;
@@ -50,7 +51,7 @@ export class RelayWindow {
 
   /** Frees the room of the envelopes that have left the pool. Runs after an execution, and at each tick. */
   dropFinished(): void {
-    const { at, pool, ledger, transit } = this.context;
+    const { pool, ledger, transit } = this.context;
     const before = this.releasedBytes;
     this.checkedSequence = ledger.executed;
     for (const [id, bytes] of this.released) {
@@ -58,8 +59,13 @@ export class RelayWindow {
       this.released.delete(id);
       this.releasedBytes -= bytes;
     }
-    if (this.released.size + this.held.size === 0) this.throughput.stop();
-    else if (this.releasedBytes < before) this.throughput.add(before - this.releasedBytes, at, transit.windowMs);
+    this.measure();
+    if (this.releasedBytes < before) this.throughput.add(before - this.releasedBytes, transit.windowMs);
+  }
+
+  /** Every pause discards the rate, because a large window would overload links that have become narrow since. */
+  private measure(): void {
+    this.throughput.update(this.context.at, this.released.size + this.held.size > 0, 0);
   }
 
   /** Once the epoch ends, nothing is held, because this member may not be in the next one. */
@@ -69,8 +75,8 @@ export class RelayWindow {
   }
 
   private count({ id, bytes }: Envelope): void {
-    this.throughput.start(this.context.at);
     this.releasedBytes += bytes.length - (this.released.get(id) ?? 0);
     this.released.set(id, bytes.length);
+    this.measure();
   }
 }

@@ -109,13 +109,14 @@ export class Relay {
    * envelopes that are not due yet. Most requests are proposed before the next tick, so they never need a timer.
    */
   onTick(): void {
-    const { at, transit } = this.context;
+    const { at, leader, transit } = this.context;
     const due: Envelope[] = [];
     for (const window of this.windows) window.dropFinished();
     for (const [id, dueAt] of this.leaderOnly) {
       const envelope = this.unproposed(id);
-      if (envelope !== undefined && transit.proposedBy(dueAt) > at) {
-        this.wakeAt(transit.proposedBy(dueAt));
+      const endsAt = transit.proposedBy(dueAt, leader);
+      if (envelope !== undefined && endsAt > at) {
+        this.wakeAt(endsAt);
         break;
       }
       this.leaderOnly.delete(id);

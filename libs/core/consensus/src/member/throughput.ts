@@ -1,47 +1,56 @@
 /** The bytes that were executed at one time. */
 interface Sample {
-  readonly at: number;
+  readonly waitedMs: number;
   readonly bytes: number;
 }
 
-/** Measures the bytes per millisecond that were recently executed, while envelopes waited without a break. */
+/** Measures the recent executions, on a clock that runs only while envelopes wait. */
 export class Throughput {
   private readonly samples: Sample[] = [];
   private bytes = 0;
-  /** The start of the time in which the samples were executed. Undefined while nothing waits. */
-  private since: number | undefined;
+  /** The reading of the clock from which the samples count. */
+  private fromMs = 0;
+  private waitedMs = 0;
+  private updatedAt = 0;
+  private idleSince: number | undefined = -Infinity;
 
   /** The rate up to the last execution, so that it does not fall while a leader withholds a batch. */
   get bytesPerMs(): number {
-    const last = this.samples.at(-1);
-    return last === undefined ? 0 : this.bytes / Math.max(1, last.at - (this.since ?? last.at));
+    return this.bytes / Math.max(1, this.measuredMs);
   }
 
-  get lastExecutedAt(): number {
-    return this.samples.at(-1)?.at ?? -Infinity;
+  /** The average time between two executions. */
+  get intervalMs(): number {
+    return this.measuredMs / Math.max(1, this.samples.length);
   }
 
-  /** Starts to measure, unless a measurement is running. */
-  start(at: number): void {
-    this.since ??= at;
+  /** Call this whenever `isWaiting` may have changed. A pause of `pauseMaxMs` discards the measurement. */
+  update(at: number, isWaiting: boolean, pauseMaxMs: number): void {
+    const { idleSince } = this;
+    if (idleSince === undefined) this.waitedMs += at - this.updatedAt;
+    else if (at - idleSince >= pauseMaxMs) this.dropBefore(Infinity);
+    this.updatedAt = at;
+    this.idleSince = isWaiting ? undefined : (idleSince ?? at);
   }
 
-  /** Adds executed bytes, and forgets those that are older than `spanMs`. */
-  add(bytes: number, at: number, spanMs: number): void {
-    const { samples } = this;
-    samples.push({ at, bytes });
+  /** Adds bytes that were executed at the time of the last update, and drops those that are older than `spanMs`. */
+  add(bytes: number, spanMs: number): void {
+    this.samples.push({ waitedMs: this.waitedMs, bytes });
     this.bytes += bytes;
-    for (let first = samples[0]; first !== undefined && first.at < at - spanMs; first = samples[0]) {
+    this.dropBefore(this.waitedMs - spanMs);
+  }
+
+  private get measuredMs(): number {
+    return (this.samples.at(-1)?.waitedMs ?? this.fromMs) - this.fromMs;
+  }
+
+  private dropBefore(waitedMs: number): void {
+    const { samples } = this;
+    for (let first = samples[0]; first !== undefined && first.waitedMs < waitedMs; first = samples[0]) {
       samples.shift();
       this.bytes -= first.bytes;
-      this.since = first.at;
+      this.fromMs = first.waitedMs;
     }
-  }
-
-  /** Forgets the rate, because the links may be different when the next envelopes arrive. */
-  stop(): void {
-    this.samples.length = 0;
-    this.bytes = 0;
-    this.since = undefined;
+    if (samples.length === 0) this.fromMs = this.waitedMs;
   }
 }

@@ -1,22 +1,24 @@
-import type { Committee } from '@concordat/protocol';
+import type { Committee, MemberIndex } from '@concordat/protocol';
 import type { Pool } from '../pool';
 import type { ReplicaConfig } from '../replica-config';
 import { Throughput } from './throughput';
 import type { Timeouts } from './timeouts';
 
-/** The bandwidth that a member assumes before it has measured any: 4 Mbit/s. */
-const NARROW_BYTES_PER_MS = 500;
+/** The bytes that every link is assumed to carry in one progress timeout. By default, that is 4 Mbit/s. */
+const BYTES_PER_TIMEOUT = 250_000;
 /** An envelope crosses a link to the broker and one from it, first in a relay and then in a proposal. */
 const LINKS_PER_ENVELOPE = 4;
 /** The round trips from the relay of an envelope to its execution in the slower engine, with a margin. */
 const ROUND_TRIPS_PER_ENVELOPE = 8;
 /** The margin over the measured time, which already includes all links. */
 const MEASURED_MARGIN = 2;
-/** A faulty member can cause the allowance with large envelopes, so it is at most this many progress timeouts. */
-const TIMEOUTS_MAX = 3;
+/** The number of progress timeouts that the measurement covers. */
+const TIMEOUTS_MEASURED = 3;
+/** Any member can send large envelopes, so their size alone justifies at most this many progress timeouts. */
+const TIMEOUTS_UNMEASURED_MAX = 2;
 
 /** The parts of a member's context on which the estimates depend. */
-interface TransitContext {
+export interface TransitContext {
   readonly at: number;
   readonly committee: Committee;
   readonly config: ReplicaConfig;
@@ -25,23 +27,21 @@ interface TransitContext {
 }
 
 /**
- * Estimates what the links can carry, and how long the waiting envelopes may be in transit (Spec §3.9). A link carries
- * its messages in order, so heartbeats and votes wait for the same time. Until that time has passed, silence shows
- * neither a lost message nor a failed leader.
+ * Estimates what the links can carry, and how long the waiting envelopes may be in transit (Spec §3.9, ADR 64). A link
+ * carries its messages in order, so heartbeats and votes wait for the same time. Until that time has passed, silence
+ * shows neither a lost message nor a failed leader.
  */
 export class Transit {
   private readonly throughput = new Throughput();
+  /** The allowance at the time at which each silent member missed its heartbeat. */
+  private readonly silent = new Map<MemberIndex, number>();
+  private executedAt = -Infinity;
 
   constructor(private readonly context: TransitContext) {}
 
-  /** The time that the envelopes in the pool may need, apart from those that this member still holds. */
+  /** The allowance: the time that the envelopes in the pool may need, apart from those that this member holds. */
   get ms(): number {
     return this.msFor(this.context.pool.releasedBytes, this.throughput.bytesPerMs);
-  }
-
-  /** The additional time for which a running peer may be silent. Its messages cross only half of the links. */
-  get silenceMs(): number {
-    return this.ms / 2;
   }
 
   /** The time for which a window holds work. The current round trip would grow with the queue that the window limits. */
@@ -68,37 +68,60 @@ export class Transit {
   windowBytes(ownBytesPerMs: number): number {
     const total = this.throughput.bytesPerMs;
     const share = ownBytesPerMs > 0 && ownBytesPerMs < total ? ownBytesPerMs / total : 1;
-    return this.windowMs * (ownBytesPerMs + NARROW_BYTES_PER_MS * Math.max(share, 1 / this.context.committee.n));
+    return this.windowMs * (ownBytesPerMs + this.assumedBytesPerMs * Math.max(share, 1 / this.context.committee.n));
+  }
+
+  /** Returns the additional time for which a running member may be silent. Its messages cross only half of the links. */
+  silenceMs(member: MemberIndex): number {
+    return this.msOf(member) / 2;
   }
 
   /**
    * Extends the time until which the leader must propose a relayed envelope. While batches are executed, a large
    * envelope may still wait behind those of other members, whose number this member does not know.
    */
-  proposedBy(dueAt: number): number {
-    const { ms } = this;
+  proposedBy(dueAt: number, leader: MemberIndex): number {
+    const ms = this.msOf(leader);
     if (ms === 0) return dueAt;
-    const latestAt = dueAt + Math.max(ms, this.context.config.viewChangeTimeoutMaxMs);
-    return Math.min(latestAt, Math.max(dueAt, this.throughput.lastExecutedAt) + ms);
+    return Math.min(dueAt + this.context.config.viewChangeTimeoutMaxMs, Math.max(dueAt, this.executedAt) + ms);
   }
 
   /** Returns the time that `bytes` may need. It is rounded down to status intervals, so small requests need none. */
   msFor(bytes: number, measuredBytesPerMs = 0): number {
-    const { statusIntervalMs, phaseTimeoutMs } = this.context.config;
-    const bytesPerMs = Math.max(NARROW_BYTES_PER_MS / LINKS_PER_ENVELOPE, measuredBytesPerMs / MEASURED_MARGIN);
-    const intervals = Math.floor(bytes / bytesPerMs / statusIntervalMs);
-    return Math.min(intervals * statusIntervalMs, TIMEOUTS_MAX * phaseTimeoutMs);
+    const { statusIntervalMs, phaseTimeoutMs, viewChangeTimeoutMaxMs } = this.context.config;
+    const bytesPerMs = Math.max(this.assumedBytesPerMs / LINKS_PER_ENVELOPE, measuredBytesPerMs / MEASURED_MARGIN);
+    const maxMs = Math.max(TIMEOUTS_UNMEASURED_MAX * phaseTimeoutMs, LINKS_PER_ENVELOPE * this.throughput.intervalMs);
+    const ms = Math.min(bytes / bytesPerMs, maxMs, viewChangeTimeoutMaxMs);
+    return Math.floor(ms / statusIntervalMs) * statusIntervalMs;
+  }
+
+  /** Records at each tick whether a member has missed a heartbeat. Later envelopes cannot be the reason for that. */
+  onHeartbeatCheck(member: MemberIndex, isSilent: boolean): void {
+    if (!isSilent) this.silent.delete(member);
+    else if (!this.silent.has(member)) this.silent.set(member, this.ms);
   }
 
   onExecuted(bytes: number): void {
-    const { at, config } = this.context;
-    this.throughput.add(bytes, at, TIMEOUTS_MAX * config.phaseTimeoutMs);
+    this.executedAt = this.context.at;
+    this.update();
+    this.throughput.add(bytes, this.spanMs);
   }
 
   /** Runs after every event. */
   update(): void {
     const { at, pool } = this.context;
-    if (pool.size > 0) this.throughput.start(at);
-    else this.throughput.stop();
+    this.throughput.update(at, pool.size > 0, this.spanMs);
+  }
+
+  private msOf(member: MemberIndex): number {
+    return Math.min(this.ms, this.silent.get(member) ?? Infinity);
+  }
+
+  private get assumedBytesPerMs(): number {
+    return BYTES_PER_TIMEOUT / this.context.config.phaseTimeoutMs;
+  }
+
+  private get spanMs(): number {
+    return TIMEOUTS_MEASURED * this.context.config.phaseTimeoutMs;
   }
 }

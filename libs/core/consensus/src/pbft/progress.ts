@@ -103,7 +103,7 @@ export class Progress {
     this.allowForLoad();
     if (isOutOfTouch) this.startTimer('progress', config.statusIntervalMs);
     else if (this.excused) this.startProgressTimer();
-    else if (this.extensionMs > 0 && touch.isReachable(leader, transit.silenceMs)) this.extend();
+    else if (this.extensionMs > 0 && touch.isReachable(leader, transit.silenceMs(leader))) this.extend();
     else return true;
     this.excused = isOutOfTouch;
     return false;

@@ -224,6 +224,7 @@ export class CatchUp implements Connectivity {
     const isBusy = this.isBusy();
     const hasMoved = this.executedAtLastTick !== executed;
     if (isBusy || hasMoved) this.quiet.onWork();
+    this.checkHeartbeats();
     this.quiet.onTick(() => this.context.committee.indexesInOrder.every((member) => this.isReachable(member)));
     if (this.heartbeat.isDue(isBusy, hasMoved)) this.announce();
     const suppliers = this.suppliers();
@@ -243,6 +244,12 @@ export class CatchUp implements Connectivity {
     this.fetchMissing();
     if (this.quiet.isAnnounced) this.heartbeat.startQuietTimer(this.quietDeadline());
     else this.heartbeat.startTimer(isBusy);
+  }
+
+  private checkHeartbeats(): void {
+    const { committee, config, transit } = this.context;
+    for (const member of committee.indexesInOrder)
+      transit.onHeartbeatCheck(member, !this.isReachable(member, -heartbeatMaxMs(config)));
   }
 
   /** Starts the timer of the first tick. */
