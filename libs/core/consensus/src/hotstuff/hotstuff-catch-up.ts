@@ -15,7 +15,7 @@ import {
   type View,
   type ViewChangeHeld,
 } from '@concordat/protocol';
-import { Resends } from '../member/transfer/answer-bounds';
+import { PROPOSAL_INTERVAL_MS, Resends } from '../member/transfer/resends';
 import type { Context } from '../member/context';
 import type { EngineCatchUp, MissingData, TakeBytes } from '../member/engine';
 import type { Chain } from './chain';
@@ -27,14 +27,18 @@ import type { Views } from './views';
  * §10.2).
  */
 export class HotstuffCatchUp implements EngineCatchUp {
-  private readonly resends = new Resends();
+  private readonly proposals: Resends;
+  private readonly answers: Resends;
 
   constructor(
     private readonly context: Context,
     private readonly chain: Chain,
     private readonly views: Views,
     private readonly own: OwnMessages,
-  ) {}
+  ) {
+    this.proposals = new Resends(context, PROPOSAL_INTERVAL_MS);
+    this.answers = new Resends(context);
+  }
 
   openSlots(): SlotStatus[] {
     const { executed } = this.context.ledger;
@@ -74,7 +78,7 @@ export class HotstuffCatchUp implements EngineCatchUp {
     if (timeout?.view === current && (view < current || promisedView > view)) this.forward(sender, timeout);
   }
 
-  returnVotes({ sender, view, sequence, slots }: Verified<Status>): void {
+  returnVotes({ sender, view, slots }: Verified<Status>): void {
     const { context } = this;
     // Send SYNC-INFO only to a stalled peer. A peer that makes progress also seems to lag, but only because views
     // advance with every block: it has already left the view that its STATUS reports.
@@ -82,15 +86,13 @@ export class HotstuffCatchUp implements EngineCatchUp {
       const draft = { kind: 'syncInfo', view: context.view, sequence: 0 as Sequence, ...this.views.proof } as const;
       context.emit({ kind: 'send', to: sender, draft });
     }
-    // Drop the resend records of sequences that this member has executed, because those are never resent. Otherwise a
-    // peer that always reports sequence 0 could make the records grow without bound.
-    this.resends.forget(sender, Math.max(sequence, context.ledger.executed) as Sequence);
     const proposal = this.chain.proposalOf(context.view);
     if (proposal !== undefined && view <= context.view && sender !== proposal.sender) {
       const has = slots.find((slot) => slot.sequence === proposal.sequence)?.flags ?? 0;
       const lacks = view < context.view || (has & SLOT_FLAGS.batch) === 0;
-      if (lacks && this.resends.allow(sender, proposal.sequence, context.at, context.transit.ms))
-        this.forward(sender, proposal);
+      // The other members wait for the leader's second copy too.
+      const transitMs = (context.leads ? 1 : 2) * context.transit.ms;
+      if (lacks && this.proposals.isLost(sender, proposal.digest, transitMs)) this.forward(sender, proposal);
     }
     const { vote } = this.own;
     if (vote?.view === context.view && context.committee.leaderOf((vote.view + 1) as View) === sender)
@@ -100,7 +102,10 @@ export class HotstuffCatchUp implements EngineCatchUp {
   answer({ sender, batches }: Verified<Fetch>, takeBytes: TakeBytes): void {
     for (const digest of new Set(batches)) {
       const proposal = this.chain.proposal(digest);
-      if (proposal !== undefined && takeBytes(proposal.batch?.size ?? 0)) this.forward(sender, proposal);
+      if (proposal === undefined) continue;
+      const bytes = proposal.batch?.size ?? 0;
+      if (this.answers.mayAnswer(sender, digest, this.context.transit.msFor(bytes)) && takeBytes(bytes))
+        this.forward(sender, proposal);
     }
   }
 

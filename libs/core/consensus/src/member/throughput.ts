@@ -24,6 +24,11 @@ export class Throughput {
     return this.measuredMs / Math.max(1, this.samples.length);
   }
 
+  /** The time for which envelopes have waited since the last execution. */
+  get stalledMs(): number {
+    return this.waitedMs - this.fromMs - this.measuredMs;
+  }
+
   /** Call this whenever `isWaiting` may have changed. A pause of `pauseMaxMs` discards the measurement. */
   update(at: number, isWaiting: boolean, pauseMaxMs: number): void {
     const { idleSince } = this;

@@ -16,6 +16,8 @@ const MEASURED_MARGIN = 2;
 const TIMEOUTS_MEASURED = 3;
 /** Any member can send large envelopes, so their size alone justifies at most this many progress timeouts. */
 const TIMEOUTS_UNMEASURED_MAX = 2;
+/** This fraction of the time without an execution is allowed too. It is below 1, so that no stall extends itself. */
+const STALL_SHARE = 1 / 2;
 
 /** The parts of a member's context on which the estimates depend. */
 export interface TransitContext {
@@ -41,7 +43,7 @@ export class Transit {
 
   /** The allowance: the time that the envelopes in the pool may need, apart from those that this member holds. */
   get ms(): number {
-    return this.msFor(this.context.pool.releasedBytes, this.throughput.bytesPerMs);
+    return this.msFor(this.context.pool.releasedBytes);
   }
 
   /** The time for which a window holds work. The current round trip would grow with the queue that the window limits. */
@@ -87,10 +89,15 @@ export class Transit {
   }
 
   /** Returns the time that `bytes` may need. It is rounded down to status intervals, so small requests need none. */
-  msFor(bytes: number, measuredBytesPerMs = 0): number {
+  msFor(bytes: number): number {
+    const { throughput } = this;
     const { statusIntervalMs, phaseTimeoutMs, viewChangeTimeoutMaxMs } = this.context.config;
-    const bytesPerMs = Math.max(this.assumedBytesPerMs / LINKS_PER_ENVELOPE, measuredBytesPerMs / MEASURED_MARGIN);
-    const maxMs = Math.max(TIMEOUTS_UNMEASURED_MAX * phaseTimeoutMs, LINKS_PER_ENVELOPE * this.throughput.intervalMs);
+    const bytesPerMs = Math.max(this.assumedBytesPerMs / LINKS_PER_ENVELOPE, throughput.bytesPerMs / MEASURED_MARGIN);
+    const maxMs = Math.max(
+      TIMEOUTS_UNMEASURED_MAX * phaseTimeoutMs,
+      LINKS_PER_ENVELOPE * throughput.intervalMs,
+      STALL_SHARE * throughput.stalledMs,
+    );
     const ms = Math.min(bytes / bytesPerMs, maxMs, viewChangeTimeoutMaxMs);
     return Math.floor(ms / statusIntervalMs) * statusIntervalMs;
   }

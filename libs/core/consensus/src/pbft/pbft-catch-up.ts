@@ -14,10 +14,8 @@ import {
   type View,
   type ViewChangeHeld,
   type Digest,
-  type Millis,
-  dropOldest,
 } from '@concordat/protocol';
-import { Resends } from '../member/transfer/answer-bounds';
+import { PROPOSAL_INTERVAL_MS, Resends } from '../member/transfer/resends';
 import type { Context } from '../member/context';
 import type { EngineCatchUp, MissingData, TakeBytes } from '../member/engine';
 import type { OwnVotes } from './own-votes';
@@ -26,18 +24,29 @@ import type { Slots } from './slots';
 import type { NamedBatch, ViewChanges } from './view-changes';
 
 /**
+ * The minimum interval between sending the same VIEW-CHANGE to the same member. A VIEW-CHANGE can be as large as the
+ * broker's maximum payload.
+ */
+const VIEW_CHANGE_INTERVAL_MS = 250;
+
+/**
  * The PBFT part of catch-up: decides which messages to resend to a peer, and which data to fetch (Spec §10.1, §10.2).
  */
 export class PbftCatchUp implements EngineCatchUp {
-  private readonly resends = new Resends();
-  private readonly viewChangeAnswers = new ViewChangeAnswers();
+  private readonly proposals: Resends;
+  private readonly batchAnswers: Resends;
+  private readonly viewChangeAnswers: Resends;
 
   constructor(
     private readonly context: Context,
     private readonly slots: Slots,
     private readonly viewChanges: ViewChanges,
     private readonly ownVotes: OwnVotes,
-  ) {}
+  ) {
+    this.proposals = new Resends(context, PROPOSAL_INTERVAL_MS);
+    this.batchAnswers = new Resends(context);
+    this.viewChangeAnswers = new Resends(context, VIEW_CHANGE_INTERVAL_MS);
+  }
 
   openSlots(): SlotStatus[] {
     return openSlots(this.context, this.slots);
@@ -69,7 +78,6 @@ export class PbftCatchUp implements EngineCatchUp {
   /** Resends this member's own votes for the slots that the sender has not decided. */
   returnVotes(message: Verified<Status>): void {
     const { context } = this;
-    this.resends.forget(message.sender, message.sequence);
     const flags = new Map(message.slots.map((slot) => [slot.sequence, slot.flags]));
     const top = Math.min(message.sequence + SLOTS_IN_STATUS_MAX, context.windowTop);
     for (let at = Math.max(message.sequence, context.stable) + 1; at <= top; at++) {
@@ -91,14 +99,15 @@ export class PbftCatchUp implements EngineCatchUp {
    * Returns true if a proposal that the sender of a STATUS lacks is no longer in transit. A link delivers in order, so
    * a later proposal at the sender proves the loss.
    */
-  private isLost({ sequence, batch }: PrePrepare, { sender, slots }: Status): boolean {
-    const { at, ledger, transit } = this.context;
+  private isLost({ view, sequence, batch }: PrePrepare, { sender, slots }: Status): boolean {
+    const { ledger, transit } = this.context;
+    const key = `${view} ${sequence}`;
     const isOvertaken = slots.some((slot) => slot.sequence > sequence && (slot.flags & SLOT_FLAGS.batch) !== 0);
-    if (isOvertaken) return this.resends.allow(sender, sequence, at, 0);
-    if (sequence > ledger.executed) return this.resends.allow(sender, sequence, at, transit.ms);
+    if (isOvertaken) return this.proposals.mayAnswer(sender, key, transit.ms);
+    if (sequence > ledger.executed) return this.proposals.isLost(sender, key, transit.ms);
     // The quorum has gone on without the sender, so the queue on its link can have any length. The sender will fetch
     // the decision if this member's STATUS arrives before the proposal.
-    return transit.msFor(batch?.size ?? 0) === 0 && this.resends.allow(sender, sequence, at, 0);
+    return transit.msFor(batch?.size ?? 0) === 0 && this.proposals.mayAnswer(sender, key, 0);
   }
 
   answer(message: Verified<Fetch>, takeBytes: TakeBytes): void {
@@ -106,7 +115,9 @@ export class PbftCatchUp implements EngineCatchUp {
     const { sender } = message;
     for (const digest of new Set(message.batches)) {
       const batch = this.slots.batchOf(digest);
-      if (batch === undefined || !takeBytes(batch.size)) continue;
+      if (batch === undefined || !this.batchAnswers.mayAnswer(sender, digest, context.transit.msFor(batch.size)))
+        continue;
+      if (!takeBytes(batch.size)) continue;
       context.emit({
         kind: 'send',
         to: sender,
@@ -115,7 +126,7 @@ export class PbftCatchUp implements EngineCatchUp {
     }
     for (const digest of new Set(message.viewChanges)) {
       const found = this.viewChanges.viewChangeOf(digest);
-      if (found !== undefined && this.viewChangeAnswers.allow(sender, digest, context.at)) this.forward(sender, found);
+      if (found !== undefined && this.viewChangeAnswers.mayAnswer(sender, digest, 0)) this.forward(sender, found);
     }
   }
 
@@ -174,29 +185,4 @@ function flagsOf({ view }: Context, slot: Slot): number {
     (prepared?.view === view ? SLOT_FLAGS.prepared : 0) |
     (decision !== undefined && slot.holds(decision.digest) ? SLOT_FLAGS.decided : 0)
   );
-}
-
-/**
- * The minimum interval between sending the same VIEW-CHANGE to the same member. A VIEW-CHANGE can be as large as the
- * broker's maximum payload.
- */
-const VIEW_CHANGE_INTERVAL_MS = 250;
-/** The maximum number of entries in `ViewChangeAnswers`. */
-const VIEW_CHANGES_REMEMBERED = 4096;
-
-/** Rate-limits the VIEW-CHANGEs that are sent in response to a FETCH. */
-class ViewChangeAnswers {
-  private readonly sentAt = new Map<string, Millis>();
-
-  /** Returns true, and records the time, if the VIEW-CHANGE may be sent to the member now. */
-  allow(member: MemberIndex, digest: Digest, at: Millis): boolean {
-    const key = `${String(member)} ${digest}`;
-    const last = this.sentAt.get(key);
-    if (last !== undefined && at - last < VIEW_CHANGE_INTERVAL_MS) return false;
-    // Reinsert the key, so that the map stays ordered from least to most recently sent.
-    this.sentAt.delete(key);
-    this.sentAt.set(key, at);
-    dropOldest(this.sentAt, VIEW_CHANGES_REMEMBERED);
-    return true;
-  }
 }

@@ -1,4 +1,4 @@
-import { getOrInsert, type MemberIndex, type Millis, type Sequence } from '@concordat/protocol';
+import type { MemberIndex, Millis } from '@concordat/protocol';
 
 /** The maximum number of decided sequences that one FETCH requests. */
 export const FETCH_DECIDED_MAX = 32;
@@ -12,8 +12,6 @@ const FETCHES_PER_PERIOD = 8;
  * an item of any size can be sent.
  */
 const BYTES_PER_PERIOD = 1024 * 1024;
-/** The minimum interval between resends of a proposal to one member. A proposal may carry a whole batch. */
-const PROPOSAL_INTERVAL_MS = 500;
 
 /** Rate-limits the responses to FETCH, per member or per class of non-members (Spec §10.2). */
 export class FetchRateLimit<Key = MemberIndex> {
@@ -36,32 +34,5 @@ export class FetchRateLimit<Key = MemberIndex> {
     if (period === undefined || period.bytes >= BYTES_PER_PERIOD) return false;
     period.bytes += bytes;
     return true;
-  }
-}
-
-/**
- * Decides when a proposal that a member lacks is resent to it. The size is bounded by the number of slots that a STATUS
- * can list.
- */
-export class Resends {
-  /** The time from which each proposal may be resent to each member, if nothing is in transit. */
-  private readonly dueAt = new Map<MemberIndex, Map<Sequence, number>>();
-
-  /**
-   * Records that the member lacks the proposal for this sequence. Returns true if the proposal must be resent now,
-   * because it has been missing for longer than `transitMs`.
-   */
-  allow(member: MemberIndex, sequence: Sequence, at: Millis, transitMs: number): boolean {
-    const slots = getOrInsert(this.dueAt, member, () => new Map<Sequence, number>());
-    if (at < getOrInsert(slots, sequence, () => at) + transitMs) return false;
-    slots.set(sequence, at + PROPOSAL_INTERVAL_MS);
-    return true;
-  }
-
-  /** Drops the entries for sequences that the member has executed. */
-  forget(member: MemberIndex, through: Sequence): void {
-    const slots = this.dueAt.get(member);
-    if (slots === undefined) return;
-    for (const sequence of slots.keys()) if (sequence <= through) slots.delete(sequence);
   }
 }

@@ -24,6 +24,7 @@ import { fetchDraft, type Wanted } from './fetch-draft';
 import { Heartbeat } from '../heartbeat';
 import { ItemRequests } from './item-requests';
 import { QuietMode } from '../quiet-mode';
+import { Resends } from './resends';
 import type { SnapshotFetch } from './snapshot-fetch';
 import type { Snapshots } from './snapshots';
 import type { Reconfiguration, Supplier } from '../reconfiguration';
@@ -92,6 +93,7 @@ export class CatchUp implements Connectivity {
   private readonly heartbeat: Heartbeat;
   private readonly quiet: QuietMode;
   private readonly decidedFetch: DecidedFetch;
+  private readonly resends: Resends;
 
   constructor(
     private readonly context: Context,
@@ -104,6 +106,7 @@ export class CatchUp implements Connectivity {
     this.heartbeat = new Heartbeat(context);
     this.quiet = new QuietMode(context);
     this.decidedFetch = new DecidedFetch(context);
+    this.resends = new Resends(context);
   }
 
   /** Returns the last STATUS received from each member, sorted by member index. */
@@ -345,7 +348,9 @@ export class CatchUp implements Connectivity {
     this.help.answer(message, takeBytes);
     for (const id of new Set(message.envelopes)) {
       const envelope = context.pool.get(id);
-      if (envelope === undefined || !takeBytes(envelope.bytes.length)) continue;
+      if (envelope === undefined) continue;
+      const bytes = envelope.bytes.length;
+      if (!this.resends.isLost(sender, id, context.transit.msFor(bytes)) || !takeBytes(bytes)) continue;
       context.emit({
         kind: 'send',
         to: sender,
@@ -356,7 +361,8 @@ export class CatchUp implements Connectivity {
     if (snapshot !== undefined) this.snapshots.answer(sender, snapshot, takeBytes);
     if (decided === undefined || decided.from > context.ledger.executed) return;
     const through = Math.min(decided.to, decided.from + FETCH_DECIDED_MAX - 1, context.ledger.executed) as Sequence;
-    context.emit({ kind: 'supply', to: sender, from: decided.from, through });
+    if (this.resends.mayAnswer(sender, `${decided.from} ${through}`, context.transit.ms))
+      context.emit({ kind: 'supply', to: sender, from: decided.from, through });
   }
 
   /** Immediately requests the batches and VIEW-CHANGEs that other messages refer to and that this member lacks. */
