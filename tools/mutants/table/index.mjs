@@ -103,6 +103,7 @@ import { DERIVED_COSTS } from './derived-costs.mjs';
 import { TICKET_TERMS } from './ticket-terms.mjs';
 import { TICKET_KEYS } from './ticket-keys.mjs';
 import { TICKET_LOG } from './ticket-log.mjs';
+import { TRANSIT } from './transit.mjs';
 import { UNKNOWN_OUTCOMES } from './unknown-outcomes.mjs';
 import { VALIDITY } from './validity.mjs';
 import { VIEWS } from './views.mjs';
@@ -157,6 +158,7 @@ export const MUTANTS = [
   ...MAINTENANCE,
   ...QUIET,
   ...SLOW_LEADERS,
+  ...TRANSIT,
   ...MCP_AND_HOOK,
   ...MCP_PROXY,
   ...UNKNOWN_OUTCOMES,

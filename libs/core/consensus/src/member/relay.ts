@@ -38,6 +38,11 @@ export class Relay {
    * slow leader.
    */
   private readonly leaderOnly = new Map<Digest, number>();
+  /**
+   * The envelopes that were sent only to the leader and then appeared in a proposal. They are still tracked, because
+   * the proposal may have reached only this member and could be lost in a view change. The set is pruned at each tick.
+   */
+  private readonly proposed = new Set<Digest>();
   /** One window for each priority, so that an urgent envelope does not wait for a burst of others. */
   private readonly windows: readonly RelayWindow[];
   private leaderOnlyView = 0 as View;
@@ -109,14 +114,16 @@ export class Relay {
    * envelopes that are not due yet. Most requests are proposed before the next tick, so they never need a timer.
    */
   onTick(): void {
-    const { at, leader, transit } = this.context;
+    const { at, leader, pool, transit } = this.context;
+    const transitMs = transit.msOf(leader);
     const due: Envelope[] = [];
     for (const window of this.windows) window.dropFinished();
+    for (const id of this.proposed) if (pool.get(id) === undefined) this.proposed.delete(id);
     for (const [id, dueAt] of this.leaderOnly) {
-      const envelope = this.unproposed(id);
-      const endsAt = transit.proposedBy(dueAt, leader);
-      if (envelope !== undefined && endsAt > at) {
-        this.wakeAt(endsAt);
+      if (pool.proposedAt(id) !== undefined) this.proposed.add(id);
+      const envelope = this.proposed.has(id) ? undefined : pool.get(id);
+      if (envelope !== undefined && dueAt + transitMs > at) {
+        this.wakeAt(dueAt + transitMs);
         break;
       }
       this.leaderOnly.delete(id);
@@ -127,24 +134,20 @@ export class Relay {
 
   /**
    * Runs after every event. When the view or the epoch is ending, broadcasts all envelopes that only the leader has
-   * received, because the next leader lacks them. A proposal has already delivered the others. If it reached only this
-   * member, the peers fetch its envelopes when STATUS lists them.
+   * received, because the next leader lacks them.
    */
   update(): void {
-    const { boundary, transit, view } = this.context;
-    if (this.leaderOnly.size === 0 || (this.relaysToLeaderOnly && view === this.leaderOnlyView)) return;
-    // A large broadcast would delay the view change itself, and only the next leader needs the envelopes.
+    const { boundary, pool, transit, view } = this.context;
+    if (this.leaderOnly.size + this.proposed.size === 0 || (this.relaysToLeaderOnly && view === this.leaderOnlyView))
+      return;
+    // A large broadcast would delay the view change itself. Wait for NEW-VIEW, and send the rest to the new leader.
     const isLarge = boundary === 0 && transit.ms > 0;
     if (isLarge && !this.relaysToLeaderOnly) return;
-    const envelopes = [...this.leaderOnly.keys()].flatMap((id) => this.unproposed(id) ?? []);
+    const envelopes = [...this.proposed, ...this.leaderOnly.keys()].flatMap((id) => pool.get(id) ?? []);
+    this.proposed.clear();
     this.leaderOnly.clear();
-    if (isLarge) this.sendToLeader(envelopes);
+    if (isLarge) this.sendToLeader(envelopes.filter(({ id }) => pool.proposedAt(id) === undefined));
     else this.send(envelopes);
-  }
-
-  private unproposed(id: Digest): Envelope | undefined {
-    const { pool } = this.context;
-    return pool.proposedAt(id) === undefined ? pool.get(id) : undefined;
   }
 
   private get relaysToLeaderOnly(): boolean {
@@ -168,7 +171,9 @@ export class Relay {
   }
 
   private dropProposed(): void {
-    for (const id of this.unrelayed.keys()) if (this.unproposed(id) === undefined) this.unrelayed.delete(id);
+    const { pool } = this.context;
+    for (const id of this.unrelayed.keys())
+      if (pool.get(id) === undefined || pool.proposedAt(id) !== undefined) this.unrelayed.delete(id);
   }
 
   private wakeAt(endsAt: number): void {

@@ -34,10 +34,12 @@ export interface TransitContext {
  * shows neither a lost message nor a failed leader.
  */
 export class Transit {
-  private readonly throughput = new Throughput();
+  /** The executions since the pool was last empty. Resends rely only on these, because links can become narrow. */
+  private readonly current = new Throughput();
+  /** The executions across short pauses, so that a leader that fails on wide links is replaced as quickly as ever. */
+  private readonly recent = new Throughput();
   /** The allowance at the time at which each silent member missed its heartbeat. */
   private readonly silent = new Map<MemberIndex, number>();
-  private executedAt = -Infinity;
 
   constructor(private readonly context: TransitContext) {}
 
@@ -59,7 +61,7 @@ export class Transit {
    * work at the same time only if a window has a message for each of them.
    */
   get messageBytesMax(): number {
-    const bytes = this.windowBytes(this.throughput.bytesPerMs) / LINKS_PER_ENVELOPE;
+    const bytes = this.windowBytes(this.recent.bytesPerMs) / LINKS_PER_ENVELOPE;
     return Math.min(Math.ceil(bytes), this.context.committee.table.batchBytesMax);
   }
 
@@ -68,9 +70,15 @@ export class Transit {
    * grow. The members share this surplus in proportion to their rates, because they share the leader's link.
    */
   windowBytes(ownBytesPerMs: number): number {
-    const total = this.throughput.bytesPerMs;
+    const total = this.recent.bytesPerMs;
     const share = ownBytesPerMs > 0 && ownBytesPerMs < total ? ownBytesPerMs / total : 1;
     return this.windowMs * (ownBytesPerMs + this.assumedBytesPerMs * Math.max(share, 1 / this.context.committee.n));
+  }
+
+  /** Returns the allowance for a member's response. It stops growing once the member has missed a heartbeat. */
+  msOf(member: MemberIndex): number {
+    const ms = this.estimate(this.context.pool.releasedBytes, this.recent);
+    return Math.min(ms, this.silent.get(member) ?? Infinity);
   }
 
   /** Returns the additional time for which a running member may be silent. Its messages cross only half of the links. */
@@ -78,19 +86,36 @@ export class Transit {
     return this.msOf(member) / 2;
   }
 
-  /**
-   * Extends the time until which the leader must propose a relayed envelope. While batches are executed, a large
-   * envelope may still wait behind those of other members, whose number this member does not know.
-   */
-  proposedBy(dueAt: number, leader: MemberIndex): number {
-    const ms = this.msOf(leader);
-    if (ms === 0) return dueAt;
-    return Math.min(dueAt + this.context.config.viewChangeTimeoutMaxMs, Math.max(dueAt, this.executedAt) + ms);
-  }
-
   /** Returns the time that `bytes` may need. It is rounded down to status intervals, so small requests need none. */
   msFor(bytes: number): number {
-    const { throughput } = this;
+    return this.estimate(bytes, this.current);
+  }
+
+  /** Returns true if a message would get an allowance on a link whose rate is not measured. */
+  isLarge(bytes: number): boolean {
+    return (LINKS_PER_ENVELOPE * bytes) / this.assumedBytesPerMs >= this.context.config.statusIntervalMs;
+  }
+
+  /** Records at each tick whether a member has missed a heartbeat. Later envelopes cannot be the reason for that. */
+  onHeartbeatCheck(member: MemberIndex, isSilent: boolean): void {
+    if (!isSilent) this.silent.delete(member);
+    else if (!this.silent.has(member)) this.silent.set(member, this.msOf(member));
+  }
+
+  onExecuted(bytes: number): void {
+    this.update();
+    this.current.add(bytes, this.spanMs);
+    this.recent.add(bytes, this.spanMs);
+  }
+
+  /** Runs after every event. */
+  update(): void {
+    const { at, pool } = this.context;
+    this.current.update(at, pool.size > 0, 0);
+    this.recent.update(at, pool.size > 0, this.spanMs);
+  }
+
+  private estimate(bytes: number, throughput: Throughput): number {
     const { statusIntervalMs, phaseTimeoutMs, viewChangeTimeoutMaxMs } = this.context.config;
     const bytesPerMs = Math.max(this.assumedBytesPerMs / LINKS_PER_ENVELOPE, throughput.bytesPerMs / MEASURED_MARGIN);
     const maxMs = Math.max(
@@ -100,28 +125,6 @@ export class Transit {
     );
     const ms = Math.min(bytes / bytesPerMs, maxMs, viewChangeTimeoutMaxMs);
     return Math.floor(ms / statusIntervalMs) * statusIntervalMs;
-  }
-
-  /** Records at each tick whether a member has missed a heartbeat. Later envelopes cannot be the reason for that. */
-  onHeartbeatCheck(member: MemberIndex, isSilent: boolean): void {
-    if (!isSilent) this.silent.delete(member);
-    else if (!this.silent.has(member)) this.silent.set(member, this.ms);
-  }
-
-  onExecuted(bytes: number): void {
-    this.executedAt = this.context.at;
-    this.update();
-    this.throughput.add(bytes, this.spanMs);
-  }
-
-  /** Runs after every event. */
-  update(): void {
-    const { at, pool } = this.context;
-    this.throughput.update(at, pool.size > 0, this.spanMs);
-  }
-
-  private msOf(member: MemberIndex): number {
-    return Math.min(this.ms, this.silent.get(member) ?? Infinity);
   }
 
   private get assumedBytesPerMs(): number {

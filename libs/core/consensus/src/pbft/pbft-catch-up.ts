@@ -107,7 +107,7 @@ export class PbftCatchUp implements EngineCatchUp {
     if (sequence > ledger.executed) return this.proposals.isLost(sender, key, transit.ms);
     // The quorum has gone on without the sender, so the queue on its link can have any length. The sender will fetch
     // the decision if this member's STATUS arrives before the proposal.
-    return transit.msFor(batch?.size ?? 0) === 0 && this.proposals.mayAnswer(sender, key, 0);
+    return !transit.isLarge(batch?.size ?? 0) && this.proposals.mayAnswer(sender, key, 0);
   }
 
   answer(message: Verified<Fetch>, takeBytes: TakeBytes): void {

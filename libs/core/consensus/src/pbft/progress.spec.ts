@@ -1,4 +1,4 @@
-import { ZERO_DIGEST } from '@concordat/protocol';
+import { millis, view, ZERO_DIGEST } from '@concordat/protocol';
 import { type Context } from '../member/context';
 import { Timeouts } from '../member/timeouts';
 import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
@@ -39,6 +39,34 @@ it.each([
 ])('for a request, a PBFT member gives the leader %s', (_, isBusy, isReachable, config, expectedMs) => {
   const context = contextWithRequest(() => isBusy, config);
   expect(waitedMs(context, isReachable)).toBe(expectedMs);
+});
+
+describe('while large envelopes wait', () => {
+  function contextWithBurst(config = {}): Context {
+    const context = contextWithRequest(() => false, config);
+    jest.spyOn(context.pool, 'releasedBytes', 'get').mockReturnValue(30_000_000);
+    return context;
+  }
+
+  it.each([
+    ['the transit time in addition', true, {}, 1_500],
+    ['one timeout if the leader is unreachable', false, {}, 500],
+    ['one timeout if an operator has set it', true, { isPhaseTimeoutFixed: true }, 500],
+  ])('a PBFT member gives the leader %s', (_, isReachable, config, expectedMs) => {
+    expect(waitedMs(contextWithBurst(config), isReachable)).toBe(expectedMs);
+  });
+
+  it('a PBFT member waits for NEW-VIEW for the transit time in addition', () => {
+    const context = contextWithBurst();
+    const progress = new Progress(context);
+    const startedAt = context.at;
+    progress.awaitNewView(view(1));
+    const isOverdueAfter = (ms: number): boolean => {
+      context.at = millis(startedAt + ms);
+      return progress.isNewViewOverdue();
+    };
+    expect([1_000, 2_000].map(isOverdueAfter)).toEqual([false, true]);
+  });
 });
 
 it('gives the leader three timeouts if the member becomes busy while the timer runs', () => {

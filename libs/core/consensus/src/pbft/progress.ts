@@ -130,11 +130,14 @@ export class Progress {
 
   /** Handles the expiry of the new-view timer. Returns false while NEW-VIEW may still wait behind large messages. */
   isNewViewOverdue(): boolean {
-    const { at, config, transit } = this.context;
-    if (this.started?.timer !== 'new-view' || config.isViewChangeTimeoutFixed === true) return true;
-    const delayMs = Math.min(transit.ms, this.started.startedAt + this.started.lengthMs + transit.ms - at);
-    if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'new-view', delayMs });
-    return delayMs <= 0;
+    const { started, context } = this;
+    const { at, committee, config, promisedView, transit } = context;
+    if (started?.timer !== 'new-view' || config.isViewChangeTimeoutFixed === true) return true;
+    const transitMs = transit.msOf(committee.leaderOf(promisedView));
+    const delayMs = started.startedAt + started.lengthMs + transitMs - at;
+    if (transitMs === 0 || delayMs <= 0) return true;
+    context.emit({ kind: 'startTimer', timer: 'new-view', delayMs });
+    return false;
   }
 
   viewEntered(): void {

@@ -368,16 +368,16 @@ export class CatchUp implements Connectivity {
   /** Immediately requests the batches and VIEW-CHANGEs that other messages refer to and that this member lacks. */
   fetchMissing(): void {
     for (const { what, digests, preferred, onlyThere = false } of this.help.lacks()) {
-      if (digests.length === 0 || (what === 'batches' && !onlyThere && this.isBehindHonest())) continue;
+      if (digests.length === 0 || (what === 'batches' && !onlyThere && this.awaitsDecisions())) continue;
       this.askOnce(preferred, what, digests, !onlyThere);
     }
   }
 
-  /** Returns true if an honest member is ahead. This member then fetches decisions, which contain their batches. */
-  private isBehindHonest(): boolean {
-    const { committee, ledger } = this.context;
+  /** Returns true if batches are large and an honest member is ahead. The decisions will then bring their batches. */
+  private awaitsDecisions(): boolean {
+    const { committee, ledger, transit } = this.context;
     const ahead = [...this.peers.values()].filter(({ executed }) => executed > ledger.executed);
-    return committee.hasHonest(ahead.map(({ member }) => member));
+    return transit.ms > 0 && committee.hasHonest(ahead.map(({ member }) => member));
   }
 
   private askOnce(
