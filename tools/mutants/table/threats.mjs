@@ -136,7 +136,7 @@ export const THREATS = [
     name: 'idle-member-waits-longer',
     section: '3.5',
     rule: 'A leader gets more time for a request only from a busy member.',
-    patches: [patch('member/timeouts', ' || !this.isBusy()', '')],
+    patches: [patch('member/timeouts', 'busyMs = this.isBusy()', 'busyMs = true')],
     killers: [test('pbft/progress')],
   },
   {
@@ -164,7 +164,7 @@ export const THREATS = [
     name: 'late-heartbeat-ends-the-view',
     section: '4.6',
     rule: 'A busy member allows for late heartbeats of the leaders.',
-    patches: [patch('hotstuff/views', 'touch.isReachable(leader, heartbeatGraceMs)', 'touch.isReachable(leader)')],
+    patches: [patch('hotstuff/views', 'timeouts.heartbeatGraceMs + ', '')],
     killers: [test('hotstuff/views')],
   },
   {

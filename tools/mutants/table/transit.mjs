@@ -46,10 +46,7 @@ export const TRANSIT = [
     rule: "A member's allowance does not grow while it is silent.",
     patches: [patch('member/transfer/catch-up', 'this.checkHeartbeats();', '')],
     killers: [
-      test(
-        SWARM,
-        'with pbft, large envelopes do not delay the replacement of a leader that was down before they arrived',
-      ),
+      test(SWARM, 'large envelopes do not delay the replacement of a leader that was down before they arrived'),
     ],
   },
   {
@@ -57,20 +54,20 @@ export const TRANSIT = [
     section: '3.9',
     rule: 'A proposal is resent only after its transit time.',
     patches: [patch('member/transfer/resends', 'item.missingMs >= transitMs &&', '')],
-    killers: [test('member/transfer/resends'), test(SWARM, `with pbft, ${BURST} 5 Mbit/s`)],
+    killers: [test('member/transfer/resends'), test(SWARM, `${BURST} 5 Mbit/s`)],
   },
   {
     name: 'lost-large-proposal-not-resent',
     section: '3.9',
     rule: 'A large proposal that was lost is resent.',
     patches: [patch('pbft/pbft-catch-up', 'this.proposals.isLost(sender, key, transit.ms)', 'false')],
-    killers: [test(SWARM, 'with pbft, a large prePrepare message that is lost is sent again')],
+    killers: [test(SWARM, 'a large prePrepare message that is lost is sent again')],
   },
   {
     name: 'view-ignores-transit',
     section: '3.9',
     rule: 'A view of the linear engine is extended by the allowance.',
     patches: [patch('member/timeouts', 'this.viewMs + transitMs', '0')],
-    killers: [test(SWARM, `with hotstuff, ${BURST} 5 Mbit/s`)],
+    killers: [test(SWARM, `${BURST} 5 Mbit/s`)],
   },
 ];

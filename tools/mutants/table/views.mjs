@@ -197,7 +197,7 @@ export const VIEWS = [
     name: 'requests-told-out-of-order',
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members after a fixed delay, not at a heartbeat.',
-    patches: [patch('member/relay', 'this.wakeAt(dueAt);\n        break;', 'break;')],
+    patches: [patch('member/relay', 'this.wakeAt(dueAt + transitMs);\n        break;', 'break;')],
     killers: [test('member/relay')],
   },
   {
