@@ -1,5 +1,4 @@
 import { memberIndex } from '@concordat/protocol';
-import type { Pool } from '../pool';
 import { DEFAULT_REPLICA_CONFIG, type ReplicaConfig } from '../replica-config';
 import { testCommittee } from '../testing/fixtures';
 import { Timeouts } from './timeouts';
@@ -11,7 +10,7 @@ const LEADER = memberIndex(0);
 function waitingFor(bytes: number, settings: Partial<ReplicaConfig> = {}) {
   const config = { ...DEFAULT_REPLICA_CONFIG, ...settings };
   const pool = { size: 0, releasedBytes: 0 };
-  const context = { at: 0, committee: testCommittee(), config, pool: pool as Pool, timeouts: new Timeouts(config) };
+  const context = { at: 0, committee: testCommittee(), config, pool, timeouts: new Timeouts(config) };
   const transit = new Transit(context);
   const fill = (releasedBytes: number): void => {
     Object.assign(pool, { size: Math.sign(releasedBytes), releasedBytes });

@@ -20,11 +20,11 @@ const TIMEOUTS_UNMEASURED_MAX = 2;
 const STALL_SHARE = 1 / 2;
 
 /** The parts of a member's context on which the estimates depend. */
-export interface TransitContext {
+interface TransitContext {
   readonly at: number;
   readonly committee: Committee;
   readonly config: ReplicaConfig;
-  readonly pool: Pool;
+  readonly pool: Pick<Pool, 'size' | 'releasedBytes'>;
   readonly timeouts: Timeouts;
 }
 
