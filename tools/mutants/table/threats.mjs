@@ -136,7 +136,7 @@ export const THREATS = [
     name: 'idle-member-waits-longer',
     section: '3.5',
     rule: 'A leader gets more time for a request only from a busy member.',
-    patches: [patch('member/timeouts', 'busyMs = this.isBusy()', 'busyMs = true')],
+    patches: [patch('member/timeouts', ' || !this.isBusy()', '')],
     killers: [test('pbft/progress')],
   },
   {

@@ -40,11 +40,17 @@ export class Timeouts {
   }
 
   /** PBFT: the least time that a reachable leader gets for a request. It does not double. */
-  leastProgressMs(transitMs: number): number {
+  get leastProgressMs(): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
-    if (isPhaseTimeoutFixed === true) return 0;
-    const busyMs = this.isBusy() ? TIMEOUTS_WHILE_BUSY * phaseTimeoutMs : 0;
-    return Math.min(Math.max(busyMs, transitMs > 0 ? phaseTimeoutMs + transitMs : 0), viewChangeTimeoutMaxMs);
+    if (isPhaseTimeoutFixed === true || !this.isBusy()) return 0;
+    return Math.min(TIMEOUTS_WHILE_BUSY * phaseTimeoutMs, viewChangeTimeoutMaxMs);
+  }
+
+  /** PBFT: like `leastProgressMs`, but for a request that may need `transitMs` on the links (Spec §3.9). */
+  progressInTransitMs(transitMs: number): number {
+    const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
+    if (isPhaseTimeoutFixed === true || transitMs === 0) return 0;
+    return Math.min(phaseTimeoutMs + transitMs, viewChangeTimeoutMaxMs);
   }
 
   /** PBFT: the time to wait for NEW-VIEW. */

@@ -161,7 +161,8 @@ export class Progress {
   /** Runs when the timer expires, because a burst of calls can begin after the timer has started. */
   private allowForLoad(): void {
     const { timeouts, transit } = this.context;
-    const addedMs = timeouts.leastProgressMs(transit.ms) - this.grantedMs - this.extensionMs;
+    const leastMs = Math.max(timeouts.leastProgressMs, timeouts.progressInTransitMs(transit.ms));
+    const addedMs = leastMs - this.grantedMs - this.extensionMs;
     if (addedMs <= 0) return;
     this.extensionMs += addedMs;
     this.started &&= { ...this.started, lengthMs: this.started.lengthMs + addedMs };
