@@ -325,9 +325,10 @@ export class Views {
 
   /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
   private extendOrGiveUp(touch: Connectivity): void {
-    const { at, timeouts, transit, view } = this.context;
+    const { at, leader, timeouts, transit, view } = this.context;
     const { allowedMs } = this;
-    const lengthMs = Math.max(this.shortenedFromMs, timeouts.leastViewMs(this.areLeadersReachable(touch), transit.ms));
+    const leastMs = timeouts.leastViewMs(this.areLeadersReachable(touch), transit.msOf(leader));
+    const lengthMs = Math.max(this.shortenedFromMs, leastMs);
     const leftMs = (this.timed?.startedAt ?? -Infinity) + lengthMs - at;
     const delayMs = Math.ceil(Math.min(leftMs, allowedMs, timeouts.viewMs * ABSENT_SHARE));
     if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
