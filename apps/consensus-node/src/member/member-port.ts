@@ -1,4 +1,4 @@
-import { type ReplicaState } from '@concordat/consensus';
+import { type NodeReport, type ReplicaState } from '@concordat/consensus';
 import { type Evidence } from '@concordat/evidence';
 import type { LogHeadsView } from '@concordat/modules';
 import {
@@ -123,6 +123,20 @@ export interface StatusPort extends MembershipPort, TimePort {
   readonly halt?: ExecutionHalt | undefined;
 }
 
+/** The member's signing keys. */
+export interface KeyringPort {
+  /** Returns the keys with which this process could vote: its own, and the next one if that is usable. */
+  publicKeys(): readonly Uint8Array[];
+}
+
+/** The processes of the other nodes. */
+export interface SurveyPort {
+  readonly survey: {
+    /** Returns which of these nodes run now, with which keys and which release. Never rejects. */
+    reportsOf(nodes: readonly NodeId[]): Promise<ReadonlyMap<string, NodeReport>>;
+  };
+}
+
 /** The limits on callers' work. */
 export interface LoadPort {
   /** Limits and shares the work that callers cause. */
@@ -139,7 +153,7 @@ export interface SharedStatePort extends MembershipPort, TimePort {
 }
 
 /** Everything that a handler needs to admit a request, submit it, and wait for its result. */
-export interface OrderingPort extends StatusPort, LoadPort, SharedStatePort {
+export interface OrderingPort extends StatusPort, SurveyPort, LoadPort, SharedStatePort {
   readonly gateway: Pick<Gateway, 'propose' | 'submit'>;
   readonly proposals: Pick<Proposals, 'executionOf' | 'onEnded' | 'hasRoomForWaiter' | 'estimatedMs'>;
   /** Resolves with true once the member is in this epoch or a later one, or with false if `untilMs` passes first. */
@@ -210,7 +224,7 @@ export interface GuardsPort {
 }
 
 /** The details with which the member explains its health, and the delay of a request. */
-export interface DiagnosticsPort extends StatusPort {
+export interface DiagnosticsPort extends StatusPort, KeyringPort {
   /** Returns the conditions that an operator must correct. */
   readonly problems: () => readonly Problem[];
   readonly disk: Pick<MemberDisk, 'isFull' | 'report'>;
