@@ -34,8 +34,8 @@ export const CLIENT_TABLE = [
     patches: [
       patch(
         'member/admission',
-        'this.admit(envelope, origin);',
-        'this.refuseNewClient(envelope) ?? this.admit(envelope, origin);',
+        'this.admit(envelope, origin, this.catchUp',
+        'this.refuseNewClient(envelope) ?? this.admit(envelope, origin, this.catchUp',
       ),
     ],
     killers: [test(SPEC, "causes no view change if it fills up while a new client's request is waiting to be ordered")],
