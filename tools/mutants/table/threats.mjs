@@ -164,7 +164,7 @@ export const THREATS = [
     name: 'late-heartbeat-ends-the-view',
     section: '4.6',
     rule: 'A busy member allows for late heartbeats of the leaders.',
-    patches: [patch('hotstuff/views', 'touch.isReachable(leader, heartbeatGraceMs)', 'touch.isReachable(leader)')],
+    patches: [patch('hotstuff/views', 'timeouts.heartbeatGraceMs + ', '')],
     killers: [test('hotstuff/views')],
   },
   {

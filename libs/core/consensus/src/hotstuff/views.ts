@@ -325,9 +325,10 @@ export class Views {
 
   /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
   private extendOrGiveUp(touch: Connectivity): void {
-    const { at, timeouts, view } = this.context;
+    const { at, leader, timeouts, transit, view } = this.context;
     const { allowedMs } = this;
-    const lengthMs = Math.max(this.shortenedFromMs, timeouts.leastViewMs(this.areLeadersReachable(touch)));
+    const leastMs = timeouts.leastViewMs(this.areLeadersReachable(touch), transit.msOf(leader));
+    const lengthMs = Math.max(this.shortenedFromMs, leastMs);
     const leftMs = (this.timed?.startedAt ?? -Infinity) + lengthMs - at;
     const delayMs = Math.ceil(Math.min(leftMs, allowedMs, timeouts.viewMs * ABSENT_SHARE));
     if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
@@ -340,10 +341,9 @@ export class Views {
    * are not. Otherwise the swarm would wait a full timeout every time that a crashed member is due to lead.
    */
   private areLeadersReachable(touch: Connectivity): boolean {
-    const { committee, view, leader, timeouts } = this.context;
-    const { heartbeatGraceMs } = timeouts;
-    const next = committee.leaderOf((view + 1) as View);
-    return touch.isReachable(leader, heartbeatGraceMs) && touch.isReachable(next, heartbeatGraceMs);
+    const { committee, view, leader, timeouts, transit } = this.context;
+    const leaders = [leader, committee.leaderOf((view + 1) as View)];
+    return leaders.every((member) => touch.isReachable(member, timeouts.heartbeatGraceMs + transit.silenceMs(member)));
   }
 
   private startTimer(lengthMs: number, delayMs = lengthMs): void {

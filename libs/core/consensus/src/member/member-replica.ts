@@ -101,6 +101,7 @@ export class MemberReplica implements Replica {
         catchUp.reconcile();
         break;
       case 'drained':
+        relay.release();
         engine.propose();
         relay.onDrained();
         break;
@@ -252,6 +253,7 @@ export class MemberReplica implements Replica {
     const { context, engine, executor, reconfiguration, catchUp, relay, comparison } = this.components;
     const moved = executor.run();
     comparison.update();
+    context.transit.update();
     const low = this.kept;
     if (moved || context.stable > this.adopted) engine.dropNeedless();
     this.adopted = context.stable;

@@ -53,6 +53,13 @@ export class Timeouts {
     return Math.min(TIMEOUTS_WHILE_BUSY * phaseTimeoutMs, viewChangeTimeoutMaxMs);
   }
 
+  /** PBFT: like `leastProgressMs`, but for a request that may need `transitMs` on the links (Spec §3.9). */
+  progressInTransitMs(transitMs: number): number {
+    const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
+    if (isPhaseTimeoutFixed === true || transitMs === 0) return 0;
+    return Math.min(phaseTimeoutMs + transitMs, viewChangeTimeoutMaxMs);
+  }
+
   /** PBFT: the time to wait for NEW-VIEW. */
   get newViewMs(): number {
     const { viewChangeTimeoutMs, isViewChangeTimeoutFixed } = this.config;
@@ -66,12 +73,13 @@ export class Timeouts {
   }
 
   /** HotStuff: the least time for a view. Under load, both the proposal and the votes can meet a member that pauses. */
-  leastViewMs(areLeadersReachable: boolean): number {
+  leastViewMs(areLeadersReachable: boolean, transitMs = 0): number {
     const { phaseTimeoutMs, isPhaseTimeoutFixed, viewChangeTimeoutMaxMs } = this.config;
     if (isPhaseTimeoutFixed === true) return 0;
     // A longer time for an expected pause would let a slow leader halve the throughput.
     const mayPause = this.expectsPause() || (areLeadersReachable && this.isBusy());
-    return mayPause ? doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs) : 0;
+    const pauseMs = mayPause ? doubled(phaseTimeoutMs, 1, viewChangeTimeoutMaxMs) : 0;
+    return Math.max(pauseMs, areLeadersReachable && transitMs > 0 ? this.viewMs + transitMs : 0);
   }
 
   /** HotStuff: the time by which the views of one pair of leaders may be late in total. */

@@ -1,4 +1,4 @@
-import type { MemberIndex, Millis, Sequence } from '@concordat/protocol';
+import type { MemberIndex, Millis } from '@concordat/protocol';
 
 /** The maximum number of decided sequences that one FETCH requests. */
 export const FETCH_DECIDED_MAX = 32;
@@ -12,8 +12,6 @@ const FETCHES_PER_PERIOD = 8;
  * an item of any size can be sent.
  */
 const BYTES_PER_PERIOD = 1024 * 1024;
-/** The minimum interval between resends of a proposal to one member. A proposal may carry a whole batch. */
-const PROPOSAL_INTERVAL_MS = 500;
 
 /** Rate-limits the responses to FETCH, per member or per class of non-members (Spec §10.2). */
 export class FetchRateLimit<Key = MemberIndex> {
@@ -36,30 +34,5 @@ export class FetchRateLimit<Key = MemberIndex> {
     if (period === undefined || period.bytes >= BYTES_PER_PERIOD) return false;
     period.bytes += bytes;
     return true;
-  }
-}
-
-/**
- * Tracks when each proposal was last resent to each member. The size is bounded by the number of slots that a STATUS
- * can list.
- */
-export class Resends {
-  private readonly sentAt = new Map<MemberIndex, Map<Sequence, Millis>>();
-
-  /** Returns true, and records the time, if the proposal for this sequence may be resent to the member now. */
-  allow(member: MemberIndex, sequence: Sequence, at: Millis): boolean {
-    const slots = this.sentAt.get(member) ?? new Map<Sequence, Millis>();
-    this.sentAt.set(member, slots);
-    const last = slots.get(sequence);
-    if (last !== undefined && at - last < PROPOSAL_INTERVAL_MS) return false;
-    slots.set(sequence, at);
-    return true;
-  }
-
-  /** Drops the entries for sequences that the member has executed. */
-  forget(member: MemberIndex, through: Sequence): void {
-    const slots = this.sentAt.get(member);
-    if (slots === undefined) return;
-    for (const sequence of slots.keys()) if (sequence <= through) slots.delete(sequence);
   }
 }

@@ -25,6 +25,7 @@ import { Heartbeat } from '../heartbeat';
 import { ItemRequests } from './item-requests';
 import { QuietMode } from '../quiet-mode';
 import type { StateComparison } from '../state-comparison';
+import { Resends } from './resends';
 import type { SnapshotFetch } from './snapshot-fetch';
 import type { Snapshots } from './snapshots';
 import type { Reconfiguration, Supplier } from '../reconfiguration';
@@ -93,6 +94,7 @@ export class CatchUp implements Connectivity {
   private readonly heartbeat: Heartbeat;
   private readonly quiet: QuietMode;
   private readonly decidedFetch: DecidedFetch;
+  private readonly resends: Resends;
 
   constructor(
     private readonly context: Context,
@@ -106,6 +108,7 @@ export class CatchUp implements Connectivity {
     this.heartbeat = new Heartbeat(context);
     this.quiet = new QuietMode(context);
     this.decidedFetch = new DecidedFetch(context);
+    this.resends = new Resends(context);
   }
 
   /** Returns the last STATUS received from each member, sorted by member index. */
@@ -227,6 +230,7 @@ export class CatchUp implements Connectivity {
     const isBusy = this.isBusy();
     const hasMoved = this.executedAtLastTick !== executed;
     if (isBusy || hasMoved) this.quiet.onWork();
+    this.checkHeartbeats();
     this.quiet.onTick(() => this.context.committee.indexesInOrder.every((member) => this.isReachable(member)));
     if (this.heartbeat.isDue(isBusy, hasMoved)) this.announce();
     const suppliers = this.suppliers();
@@ -246,6 +250,12 @@ export class CatchUp implements Connectivity {
     this.fetchMissing();
     if (this.quiet.isAnnounced) this.heartbeat.startQuietTimer(this.quietDeadline());
     else this.heartbeat.startTimer(isBusy);
+  }
+
+  private checkHeartbeats(): void {
+    const { committee, config, transit } = this.context;
+    for (const member of committee.indexesInOrder)
+      transit.onHeartbeatCheck(member, !this.isReachable(member, -heartbeatMaxMs(config)));
   }
 
   /** Starts the timer of the first tick. */
@@ -344,7 +354,9 @@ export class CatchUp implements Connectivity {
     this.help.answer(message, takeBytes);
     for (const id of new Set(message.envelopes)) {
       const envelope = context.pool.get(id);
-      if (envelope === undefined || !takeBytes(envelope.bytes.length)) continue;
+      if (envelope === undefined) continue;
+      const bytes = envelope.bytes.length;
+      if (!this.resends.isLost(sender, id, context.transit.msFor(bytes)) || !takeBytes(bytes)) continue;
       context.emit({
         kind: 'send',
         to: sender,
@@ -355,13 +367,23 @@ export class CatchUp implements Connectivity {
     if (snapshot !== undefined) this.snapshots.answer(sender, snapshot, takeBytes);
     if (decided === undefined || decided.from > context.ledger.executed) return;
     const through = Math.min(decided.to, decided.from + FETCH_DECIDED_MAX - 1, context.ledger.executed) as Sequence;
-    context.emit({ kind: 'supply', to: sender, from: decided.from, through });
+    if (this.resends.mayAnswer(sender, `${decided.from} ${through}`, context.transit.ms))
+      context.emit({ kind: 'supply', to: sender, from: decided.from, through });
   }
 
   /** Immediately requests the batches and VIEW-CHANGEs that other messages refer to and that this member lacks. */
   fetchMissing(): void {
-    for (const { what, digests, preferred, onlyThere } of this.help.lacks())
-      this.askOnce(preferred, what, digests, onlyThere !== true);
+    for (const { what, digests, preferred, onlyThere = false } of this.help.lacks()) {
+      if (digests.length === 0 || (what === 'batches' && !onlyThere && this.awaitsDecisions())) continue;
+      this.askOnce(preferred, what, digests, !onlyThere);
+    }
+  }
+
+  /** Returns true if batches are large and an honest member is ahead. The decisions will then bring their batches. */
+  private awaitsDecisions(): boolean {
+    const { committee, ledger, transit } = this.context;
+    const ahead = [...this.peers.values()].filter(({ executed }) => executed > ledger.executed);
+    return transit.ms > 0 && committee.hasHonest(ahead.map(({ member }) => member));
   }
 
   private askOnce(
