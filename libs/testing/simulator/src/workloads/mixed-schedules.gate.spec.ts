@@ -9,8 +9,8 @@ const TIMEOUT_MS = 120_000;
 
 describe('a simulation that combines several client workloads', () => {
   it.each([
-    ['pbft', 3],
-    ['hotstuff', 27],
+    ['pbft', 20],
+    ['hotstuff', 40],
   ] as const)(
     'makes progress in every workload and violates no invariant, with %s',
     (engine, seed) => {
