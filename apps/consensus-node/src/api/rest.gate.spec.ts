@@ -1,4 +1,5 @@
 import 'reflect-metadata';
+import { VERSION } from '@concordat/api';
 import { verifyDecision } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type Category, InvariantError, PROTOCOL_VERSION, reject } from '@concordat/protocol';
@@ -262,6 +263,7 @@ describe('the REST interface', () => {
     expect((await call('GET', '/api/v1/health')).body).toEqual({
       status: 'healthy',
       node_id: 'n1',
+      release: VERSION,
       current_view: 2,
       current_phase: 'idle',
       is_leader: false,

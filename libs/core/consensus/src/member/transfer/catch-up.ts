@@ -25,6 +25,7 @@ import { Heartbeat } from '../heartbeat';
 import { ItemRequests } from './item-requests';
 import { QuietMode } from '../quiet-mode';
 import { Resends } from './resends';
+import type { StateComparison } from '../state-comparison';
 import type { SnapshotFetch } from './snapshot-fetch';
 import type { Snapshots } from './snapshots';
 import type { Reconfiguration, Supplier } from '../reconfiguration';
@@ -102,6 +103,7 @@ export class CatchUp implements Connectivity {
     private readonly reconfiguration: Reconfiguration,
     private readonly snapshots: Snapshots,
     private readonly snapshotFetch: SnapshotFetch,
+    private readonly comparison: StateComparison,
   ) {
     this.heartbeat = new Heartbeat(context);
     this.quiet = new QuietMode(context);
@@ -124,6 +126,7 @@ export class CatchUp implements Connectivity {
     this.listeningSince ??= context.at;
     if (context.self === OBSERVER) return;
     this.heartbeat.onSent();
+    const stateDigest = this.comparison.idleDigest;
     context.emit({
       kind: 'broadcast',
       draft: {
@@ -139,6 +142,7 @@ export class CatchUp implements Connectivity {
         viewChangesHeld: this.help.viewChangesHeld(),
         unheard: this.unheard(),
         ...(this.quiet.isAnnounced ? { quietIntervalMs: QUIET_INTERVAL_MS } : {}),
+        ...(stateDigest === undefined ? {} : { stateDigest }),
       },
     });
   }
@@ -298,6 +302,7 @@ export class CatchUp implements Connectivity {
     const { context } = this;
     const { sender } = message;
     if (sender === context.self) return;
+    this.comparison.onStatus(message);
     const before = this.peers.get(sender);
     this.peers.set(sender, {
       member: sender,
