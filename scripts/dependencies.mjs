@@ -36,10 +36,8 @@ ${[
 
 Every other direct dependency is at its latest release.
 
-| package | reason |
-| --- | --- |
-| \`typescript\` 6 | ESLint, Nx and the scripts that write declarations need its compiler API, which version 7 does not have. \`tsc\` is version 7. |
-| \`@grafana/data\` and its React | The tests evaluate panels with the version of the Grafana image in \`docker-compose.yml\`. |
+- **\`typescript\` 6.** ESLint, Nx and the scripts that write declarations need its compiler API, which version 7 does not have. \`tsc\` is version 7.
+- **\`@grafana/data\` and its React.** The tests evaluate panels with the version of the Grafana image in \`docker-compose.yml\`.
 
 \`@jitl/quickjs-wasmfile-release-sync\` must not follow new releases, because the hash of its binary is part of the protocol. Tests also install NestJS 11 and the AI SDK 6, which the client supports.
 

@@ -2,6 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { patched } from '../patch.cjs';
 import { MUTANTS } from '../table/index.mjs';
+import { SLOW_LEADERS } from '../table/slow-leaders.mjs';
+import { SPLIT_STATES } from '../table/split-states.mjs';
+import { TRANSIT } from '../table/transit.mjs';
 
 const ROOT = resolve(__dirname, '../../..');
 const read = (file: string): string => readFileSync(resolve(ROOT, file), 'utf8');
@@ -11,10 +14,27 @@ const SECTIONS = ['1', '2', '3', '4', '5', '6', '7', '8', '9', '10', '11', '12']
 
 /**
  * The specification sections that simulated runs rarely test: signatures, evidence, portable certificates, guards'
- * notes, snapshot files and successions, the API and the broker, stored keys, tickets, operators' changes and clients.
+ * notes, snapshot files and successions, the check before a change, the API and the broker, stored keys, tickets, operators' changes and clients.
  * The assertions of 6.6 fail only after another bug.
  */
-const BESIDE_SCHEDULES = ['0', '6.6', '7.11', '7.12', '7.13', '8', '9', '12', '13', '14', '15', '16', '17', '18', '19'];
+const BESIDE_SCHEDULES = [
+  '0',
+  '6.6',
+  '7.11',
+  '7.12',
+  '7.13',
+  '7.14',
+  '8',
+  '9',
+  '12',
+  '13',
+  '14',
+  '15',
+  '16',
+  '17',
+  '18',
+  '19',
+];
 
 describe('a source patch', () => {
   const patch = { file: 'a.ts', find: 'one', replace: 'two' };
@@ -48,8 +68,11 @@ describe('the table of mutants (deliberate bugs)', () => {
   });
 
   it('has the simulator detect most mutants of the engines, membership and catch-up', () => {
+    // A random schedule has no bound on throughput, and all its members run one build.
+    const undetectable = new Set<unknown>([...SLOW_LEADERS, ...TRANSIT, ...SPLIT_STATES]);
     const scheduled = MUTANTS.filter(
-      ({ section }) => !BESIDE_SCHEDULES.some((each) => `${section}.`.startsWith(`${each}.`)),
+      (mutant) =>
+        !undetectable.has(mutant) && !BESIDE_SCHEDULES.some((each) => `${mutant.section}.`.startsWith(`${each}.`)),
     );
     const simulated = scheduled.filter(({ killers }) =>
       killers.some((killer) => killer.kind === 'seeds' || /simulator|attack/.test(killer.file)),

@@ -9,6 +9,7 @@ import {
   epoch,
   memberIndex,
   nodeId,
+  PROTOCOL_VERSION,
   sequence,
   view,
 } from '@concordat/protocol';
@@ -20,10 +21,10 @@ import { dispatchHostEvents } from './host-events';
 /** The broker's maximum payload size. */
 const PAYLOAD_BYTES = 300;
 
-function observing(engine: EngineName) {
+function observing(engine: EngineName, protocol: number = PROTOCOL_VERSION) {
   const keys = [1, 2, 3, 4].map((byte) => new Uint8Array(32).fill(byte));
   const members = keys.map((publicKey, index) => ({ nodeId: nodeId(`n${index}`), publicKey }));
-  const committee = new Committee(createEpochTable({ members, engine }), nativeHash);
+  const committee = new Committee(createEpochTable({ members, engine, protocol }), nativeHash);
   const lines: string[] = [];
   const events: string[] = [];
   const told: string[] = [];
@@ -102,7 +103,7 @@ describe('view change telemetry', () => {
   });
 
   it('with HotStuff, publishes and counts every failed view, but logs at most one per 10 s', async () => {
-    const { observer, lines, events, clock, failedViews, metrics } = observing('hotstuff');
+    const { observer, lines, events, clock, failedViews, metrics } = observing('hotstuff', 5);
     for (const [ms, failed] of [
       [0, 6],
       [250, 7],
@@ -127,10 +128,21 @@ describe('view change telemetry', () => {
   });
 
   it('resets the count of consecutive failed views at a decision', () => {
-    const { observer, failedViews } = observing('hotstuff');
+    const { observer, failedViews } = observing('hotstuff', 5);
     observer.viewEntered?.(view(3), memberIndex(1));
     observer.committed?.(blockOf(1, view(4)), []);
     expect(failedViews).toMatchObject({ total: 3, sinceDecision: 0 });
+  });
+
+  it.each([
+    ['term', 0],
+    ['timeout', 1],
+  ] as const)('with long HotStuff terms, counts a view that ends for the reason %s as %i failures', (reason, total) => {
+    const { observer, failedViews } = observing('hotstuff');
+    observer.viewLeft?.(view(9), reason);
+    observer.viewEntered?.(view(4_096), memberIndex(1));
+    observer.committed?.(blockOf(1, view(4_097)), []);
+    expect(failedViews).toMatchObject({ total, sinceDecision: 0 });
   });
 });
 
