@@ -264,6 +264,7 @@ describe('the REST interface', () => {
       status: 'healthy',
       node_id: 'n1',
       release: VERSION,
+      public_keys: [expect.stringMatching(/^[\w-]{43}$/)],
       current_view: 2,
       current_phase: 'idle',
       is_leader: false,
