@@ -201,7 +201,12 @@ describe("a member's WebSocket API", () => {
   });
 
   it('serves a request that offers an HTTP/2 upgrade as normal HTTP/1.1', async () => {
-    const offer = ['Host: 127.0.0.1', 'Connection: Upgrade, HTTP2-Settings', 'Upgrade: h2c', 'HTTP2-Settings: AAMA'];
+    const offer = [
+      'Host: 127.0.0.1',
+      'Connection: Upgrade, HTTP2-Settings, close',
+      'Upgrade: h2c',
+      'HTTP2-Settings: AAMA',
+    ];
     expect(await exchange('GET /api/v1/health HTTP/1.1', ...offer, '', '')).toMatch(
       /^HTTP\/1\.1 200 .*"node_id":"n1"/s,
     );

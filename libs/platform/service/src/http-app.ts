@@ -3,12 +3,13 @@ import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { writeJson } from '@concordat/protocol';
 import { randomUUID } from 'node:crypto';
-import { type Server } from 'node:http';
+import { type Server, type ServerOptions } from 'node:http';
 import { type Certificate, followCertificate } from './access/certificate';
 import { admitCallers, enableCors, type AccessPolicy } from './access/access-policy';
 import { answerSocket } from './answer-socket';
 import { answerFrameworkError, type ErrorSink } from './http-errors';
 import { acceptJsonOnly, type BodyOptions } from './json-body';
+import { shouldUpgrade } from './web-sockets';
 
 /** How a service reads HTTP requests and writes responses. */
 export interface HttpOptions extends BodyOptions {
@@ -46,9 +47,10 @@ export async function createHttpApp(
   // The adapter is created before the providers, but it uses this function only once it is listening.
   let stateHeaders: StateHeaders = () => ({});
   const { certificate } = accessPolicy;
-  const https = certificate && { cert: certificate.cert, key: certificate.key };
-  const adapter = new FastifyAdapter({
-    ...(https && { https }),
+  const http: ServerOptions = { shouldUpgradeCallback: (request) => shouldUpgrade(adapter.getHttpServer(), request) };
+  const https = certificate && { ...http, cert: certificate.cert, key: certificate.key };
+  const adapter: FastifyAdapter = new FastifyAdapter({
+    ...(https ? { https } : { http }),
     routerOptions: { maxParamLength: PARAM_LENGTH_MAX },
     // Limit how long a client may take to send a request, so that a slow client cannot occupy a socket forever.
     requestTimeout: REQUEST_TIMEOUT_MS,

@@ -23,7 +23,7 @@ describe('a PBFT member with connectivity problems', () => {
     expect(cluster.node(3).votes.some((vote) => vote.kind === 'commit' && vote.sequence === 3)).toBe(true);
   });
 
-  it('requests no view change during a slow catch-up', () => {
+  it('does not time out during a slow catch-up', () => {
     const cluster = new Cluster(4, { config: { phaseTimeoutMs: 100 } });
     cluster.run(300);
     cluster.crash(3);
@@ -42,7 +42,9 @@ describe('a PBFT member with connectivity problems', () => {
     }
     cluster.filter = () => true;
     cluster.run(2000);
-    expect(cluster.views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
+    // The catch-up lasts longer than a term, so a planned change is possible.
+    expect(cluster.node(3).effects.filter((each) => each.kind === 'viewLeft' && each.reason !== 'term')).toEqual([]);
+    expect(new Set(cluster.views()).size).toBe(1);
     expect(new Set(cluster.executed()).size).toBe(1);
   });
 

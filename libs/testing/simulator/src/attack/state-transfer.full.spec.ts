@@ -7,7 +7,7 @@ describe('a member that is far behind', () => {
     const cluster = new LeftBehind('pbft');
     cluster.crash(3);
     cluster.manyClients();
-    cluster.sequences(49);
+    cluster.sequences(50);
     cluster.restart(3);
     cluster.run(1500);
     const node = cluster.node(3);
@@ -194,7 +194,8 @@ describe('state transfer', () => {
     cluster.run(1500);
     expect(cluster.node(3).replica.state().oldest).toBe(cluster.node(3).installs[0]!.sequence + 1);
     cluster.crash(2);
-    cluster.sequences(1);
+    // The next checkpoint lacks the signature of member 2, from which that member would detect its lost log and stop.
+    cluster.sequences(4);
     cluster.node(2).entries.length = 0;
     cluster.node(2).decisions.cutBehind(0);
     cluster.filter = (from, _to, message) => from === 3 || !['snapshot', 'chunk'].includes(message.kind);
