@@ -37,6 +37,7 @@ const namesOf = (some: readonly Check[]) => some.map(({ name }) => name);
 const mutants = () => checks.filter(({ mutant }) => mutant !== undefined);
 
 const SIMULATION = 'libs/testing/simulator/src/attack/load.full.spec.ts';
+const KEY_GENERATION = 'libs/features/threshold/src/key-generation.full.spec.ts';
 const CHAOS = 'e2e/src/chaos.spec.ts';
 const TICKET_CLI = 'e2e/src/ticket-cli.spec.ts';
 const PROVISION = 'apps/cli/src/commands/deployment/provision.full.spec.ts';
@@ -61,24 +62,24 @@ describe('the checks that a planted change selects', () => {
     ['libs/core/consensus/src/ledger.ts', [SIMULATION, CHAOS, TICKET_CLI, PROVISION], [HELM]],
     ['libs/core/protocol/src/index.ts', [SIMULATION, 'models', SCHEDULES, TICKET_CLI, PAGE, WINDOWS], [HELM]],
     ['libs/features/shared-state/src/index.ts', [SCHEDULES, TICKET_CLI, MIXED_SWARM, UP], [HELM]],
-    ['libs/platform/nats/src/index.ts', [ON_CURRENT_NATS, CHAOS, COMPOSE, HELM, WINDOWS], [SIMULATION, SCHEDULES]],
-    ['libs/platform/storage/src/index.ts', [CHAOS, COMPOSE, HELM, WINDOWS], [SIMULATION]],
+    ['libs/platform/nats/src/index.ts', [ON_CURRENT_NATS, CHAOS, COMPOSE, HELM, WINDOWS], [KEY_GENERATION, SCHEDULES]],
+    ['libs/platform/storage/src/index.ts', [CHAOS, COMPOSE, HELM, WINDOWS], [KEY_GENERATION]],
     ['libs/sdk/client/src/index.ts', [TICKET_CLI, MIXED_SWARM, UP, WINDOWS, ON_CURRENT_NATS], ['models', HELM]],
-    ['apps/consensus-node/src/main.ts', [CHAOS, TICKET_CLI, COMPOSE, HELM, 'alerts and dashboards'], [SIMULATION]],
-    ['apps/dashboard/src/main.tsx', [PAGE], [SIMULATION]],
-    ['clients/python/concordat_client/swarm.py', ['e2e/src/python-package.spec.ts', WINDOWS], [SIMULATION, CHAOS]],
+    ['apps/consensus-node/src/main.ts', [CHAOS, TICKET_CLI, COMPOSE, HELM, 'alerts and dashboards'], [KEY_GENERATION]],
+    ['apps/dashboard/src/main.tsx', [PAGE], [KEY_GENERATION]],
+    ['clients/python/concordat_client/swarm.py', ['e2e/src/python-package.spec.ts', WINDOWS], [KEY_GENERATION, CHAOS]],
     ['k8s/concordat/values.yaml', [HELM, 'k8s/check/src/chart.spec.ts', 'e2e/installed/archives.spec.ts'], [CHAOS]],
-    ['docker-compose.yml', [COMPOSE, ON_CURRENT_NATS], [SIMULATION]],
-    ['tools/test-host/images.mjs', [COMPOSE, HELM, UP], [SIMULATION, CHAOS]],
+    ['docker-compose.yml', [COMPOSE, ON_CURRENT_NATS], [KEY_GENERATION]],
+    ['tools/test-host/images.mjs', [COMPOSE, HELM, UP], [KEY_GENERATION, CHAOS]],
     ['tools/model/promela/pbft.pml', ['models'], [CHAOS]],
-    ['observability/test.mjs', ['alerts and dashboards'], [SIMULATION]],
-    ['e2e/src/testing/swarm.ts', [CHAOS, TICKET_CLI, PAGE, MIXED_SWARM], [SIMULATION]],
+    ['observability/test.mjs', ['alerts and dashboards'], [KEY_GENERATION]],
+    ['e2e/src/testing/swarm.ts', [CHAOS, TICKET_CLI, PAGE, MIXED_SWARM], [KEY_GENERATION]],
     ['e2e/acceptance/guide.ts', [UP, HELM, 'e2e/src/app-repairs.spec.ts'], [CHAOS]],
     ['apps/consensus-node/src/access/proof-model.gate.spec.ts', ['e2e/src/soak/soak.spec.ts'], [CHAOS]],
-    [CHAOS, [CHAOS, `${CHAOS} on the current NATS server`], [TICKET_CLI, SIMULATION]],
-    ['docs/operating/alerts.md', [RUNBOOK, 'k8s/check/src/runbook.spec.ts'], [CHAOS, SIMULATION]],
+    [CHAOS, [CHAOS, `${CHAOS} on the current NATS server`], [TICKET_CLI, KEY_GENERATION]],
+    ['docs/operating/alerts.md', [RUNBOOK, 'k8s/check/src/runbook.spec.ts'], [CHAOS, KEY_GENERATION]],
     ['docs/operating/docker.md', [COMPOSE], [CHAOS]],
-    ['docs/examples/task-board.mjs', ['e2e/src/applications/lifecycle.spec.ts', 'examples'], [SIMULATION]],
+    ['docs/examples/task-board.mjs', ['e2e/src/applications/lifecycle.spec.ts', 'examples'], [KEY_GENERATION]],
     ['README.md', ['e2e/installed/readme-approval.spec.ts', WINDOWS], [CHAOS]],
     ['docs/specification/consensus.md', [], ['e2e/released/own-programs.spec.ts', CHAOS]],
     ['CHANGELOG.md', ['e2e/released/own-programs.spec.ts'], [CHAOS, UP]],
