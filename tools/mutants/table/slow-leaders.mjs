@@ -85,7 +85,7 @@ export const SLOW_LEADERS = [
     name: 'absent-leader-awaited',
     section: '3.8',
     rule: 'A planned view change skips the leaders that are down.',
-    patches: [patch('pbft/terms', '!touch.isReachable(committee.leaderOf(next))', 'false')],
+    patches: [patch('pbft/terms', 'isDown(next) &&', 'false &&')],
     killers: [test('pbft/terms')],
   },
   {

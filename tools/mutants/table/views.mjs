@@ -51,9 +51,7 @@ export const VIEWS = [
     name: 'resignation-unheard',
     section: '3',
     rule: 'If the leader itself requests a view change, the other members join immediately.',
-    patches: [
-      patch('pbft/view-changes', 'this.received.has(context.leader)', 'this.received.size > context.committee.n'),
-    ],
+    patches: [patch('pbft/view-changes', 'ofLeader !== undefined', 'this.received.size > context.committee.n')],
     killers: [
       test(
         'simulator/attack/requested-views.gate',

@@ -6,7 +6,7 @@ export function endTerms(termsClass: typeof Terms): void {
   process.once(BEGIN_SIGNAL, () => {
     termsClass.prototype.update = function update(this: Terms) {
       const { active, leads } = this['context'];
-      return active && !leads ? this.nextView : undefined;
+      return active && !leads ? this.viewToRequest([]) : undefined;
     };
   });
 }

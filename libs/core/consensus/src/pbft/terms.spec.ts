@@ -103,6 +103,18 @@ describe('after the term, a PBFT member', () => {
     expect(requested(backup, 2, 2).pass(TERM_MS).promisedView).toBe(promised);
   });
 
+  it.each([0, 2])('does not skip the leader of the view that member %d requests', (sender) => {
+    const backup = new PacedMember(3);
+    backup.running = [0, 2];
+    expect(requested(backup.pass(TERM_MS), sender, 1).promisedView).toBe(1);
+  });
+
+  it('does not skip a leader that has only just fallen silent', () => {
+    const backup = new PacedMember(3).pass(TERM_MS);
+    backup.running = [0, 2];
+    expect(requested(backup.pass(600), 2, 2).promisedView).toBe(1);
+  });
+
   it('skips no leader after a pause of its own', () => {
     const backup = new PacedMember(3).pass(TERM_MS);
     backup.now += 1_000;

@@ -27,14 +27,19 @@ export class Terms {
     return active && this.elapsedShare >= 1 / 2 && this.touch?.isReachable(leader) === true ? 'term' : 'joined';
   }
 
-  /** The next view whose leader is reachable. A leader that is down would cost a timeout in every rotation. */
-  get nextView(): View {
+  /**
+   * Returns the next view whose leader is not down, because such a leader would cost a timeout in every rotation. A member
+   * that skips a leader alone loses its vote for a term, and after a pause a running leader can seem unreachable. So the
+   * leader gets one more progress timeout, and no view in `followed` is skipped.
+   */
+  viewToRequest(followed: readonly ViewChange[]): View {
     const { touch, context } = this;
     const { committee, view } = context;
     let next = (view + 1) as View;
     // After a pause of this member, all others seem to be down.
     if (touch === undefined || !this.isConnected) return next;
-    while (!touch.isReachable(committee.leaderOf(next))) next++;
+    const isDown = (later: View): boolean => !touch.isReachable(committee.leaderOf(later), context.timeouts.progressMs);
+    while (isDown(next) && followed.every((request) => request.view > next)) next++;
     return next;
   }
 
@@ -49,8 +54,10 @@ export class Terms {
     pace.update();
     // Lag does not excuse the leader, because a leader can cause it by sending nothing to this member.
     if (!this.isConnected) pace.reset();
-    else if (this.mayLeave && (pace.isSlow || requests.some((request) => this.counts(request, touch))))
-      return this.nextView;
+    else if (this.mayLeave) {
+      const followed = requests.filter((request) => this.counts(request, touch));
+      if (pace.isSlow || followed.length > 0) return this.viewToRequest(followed);
+    }
     return undefined;
   }
 

@@ -141,7 +141,8 @@ export class ViewChanges {
   private joinOthers(): void {
     const { context, terms } = this;
     const { reason } = terms;
-    if (context.active && this.received.has(context.leader)) this.ask(terms.nextView, reason);
+    const ofLeader = this.received.get(context.leader);
+    if (context.active && ofLeader !== undefined) this.ask(terms.viewToRequest([ofLeader]), reason);
     const above = [...this.received.values()].filter((message) => message.view > context.promisedView);
     if (!context.committee.hasHonest(above.map((message) => message.sender))) return;
     this.ask(Math.min(...above.map((message) => message.view)) as View, reason);

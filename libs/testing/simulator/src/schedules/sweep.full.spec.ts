@@ -38,6 +38,7 @@ it('HotStuff simulations violate no invariant, and cover decisions, view changes
   expect(failures).toEqual([]);
   expect(figures.sequences / figures.schedules).toBeGreaterThan(7);
   expect(figures.decided / figures.schedules).toBeGreaterThan(10);
-  expect(figures.views / figures.schedules).toBeGreaterThan(10);
+  // A failed view ends a whole long term.
+  expect(figures.views / figures.schedules).toBeGreaterThan(4);
   expect(figures.accused).toBeGreaterThan(0);
 });

@@ -9,8 +9,13 @@ function traceOf(name: string, shape: SwarmShape): Trace {
   return recordTrace(scenario, scenario.fresh[0] ?? 0, 1, { members: 4, ...shape });
 }
 
+/** The first term ends after this time at the shorter distance. HotStuff then sends planned TIMEOUTs. */
+const TERM_MS = 9_600;
+
 const timeoutsIn = ({ observations }: Trace): number =>
-  observations.filter((each) => each.kind === 'heard' && ['viewChange', 'timeout'].includes(each.message.kind)).length;
+  observations.filter(
+    (each) => each.atMs < TERM_MS && each.kind === 'heard' && ['viewChange', 'timeout'].includes(each.message.kind),
+  ).length;
 
 describe.each([80, 160])('with %i ms between simulated members and default settings,', (distanceMs) => {
   it.each(['pbft', 'hotstuff'] as const)('membership changes cause no timeout and no threat (%s)', (engine) => {
