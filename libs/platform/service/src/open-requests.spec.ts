@@ -124,10 +124,10 @@ describe('graceful HTTP shutdown', () => {
     await stopped;
   });
 
-  it('closes a connection that was upgraded from HTTP to another protocol', async () => {
+  it('closes a connection that was upgraded to a WebSocket', async () => {
     // Like a connection in its TLS handshake, an upgraded connection is missing from the HTTP server's list.
     const socket = await openConnection(false);
-    socket.write('GET / HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: upgrade\r\nupgrade: other\r\n\r\n');
+    socket.write('GET / HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n');
     await once(app.getHttpServer(), 'upgrade');
     await requests.end(0);
     await app.close();
