@@ -86,7 +86,7 @@ export const BENCHMARKS = {
   },
   attacked: {
     file: 'swarm/attacked/main.ts',
-    about: 'the throughput and longest call beside one member that slows the swarm, compared with that member down',
+    about: 'the throughput and longest call beside one member that slows the swarm, compared with a healthy swarm',
     args: '[all | STRATEGY,...] [pbft | hotstuff | both]',
     processes: true,
   },
