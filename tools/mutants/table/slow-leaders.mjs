@@ -200,7 +200,14 @@ export const SLOW_LEADERS = [
     name: 'censor-keeps-term',
     section: '4.6',
     rule: 'A term ends if its leader passes over the oldest envelope.',
-    patches: [patch('hotstuff/views', 'if (term.passesOverOldest)', 'if (false)')],
+    patches: [patch('hotstuff/views', 'if (term.passesOverOldest())', 'if (false)')],
     killers: [test('hotstuff/long-terms')],
+  },
+  {
+    name: 'own-backlog-keeps-term',
+    section: '4.6',
+    rule: "A term ends if its leader passes over a member's own oldest envelope.",
+    patches: [patch('hotstuff/term-limit', ', pool.oldestFrom(self)]', ']')],
+    killers: [test('hotstuff/term-limit')],
   },
 ];

@@ -218,6 +218,11 @@ export class Pool {
     return this.common.keys().next().value;
   }
 
+  /** Like `oldest`, but among the envelopes that came from one member. */
+  oldestFrom(member: MemberIndex): Digest | undefined {
+    return this.common.values().find((id) => this.entries.get(id)?.origin === member);
+  }
+
   /** Returns the ids of the `max` oldest envelopes that all members are expected to know. */
   oldestIds(max: number): Digest[] {
     const ids: Digest[] = [];

@@ -72,8 +72,8 @@ describe('with long terms, a HotStuff member', () => {
 
   it('abandons the view of a leader that passes over the oldest envelope', () => {
     const member = started(3);
-    followLeader(member, 17, 40);
-    expect(leavings(member)).toEqual(['leave view 17: slow-leader']);
+    followLeader(member, 18, 40);
+    expect(leavings(member)).toEqual(['leave view 18: slow-leader']);
   });
 
   it.each([

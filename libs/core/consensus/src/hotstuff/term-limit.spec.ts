@@ -21,6 +21,7 @@ function memberIn(firstView: number, isBusy = false) {
   const pass = (ms: number, oldest?: string, views = 0): void => {
     context.pool.oldest = () => oldest as Digest | undefined;
     limit.update(oldest !== undefined);
+    limit.passesOverOldest();
     context.at = millis(context.at + ms);
     enter(context.view + views);
   };
@@ -77,22 +78,31 @@ describe('a HotStuff leader passes over the oldest envelope', () => {
   ])('after %d ms and %d views (busy: %s): %s', (ms, views, isBusy, expected) => {
     const { limit, pass } = memberIn(0, isBusy);
     pass(ms, 'A', views);
-    expect(limit.passesOverOldest).toBe(expected);
+    expect(limit.passesOverOldest()).toBe(expected);
   });
 
   it('only if the same envelope stays the oldest in one term', () => {
     const { limit, pass } = memberIn(OWN_TERM);
     pass(600, 'A', OWN_TERM);
     pass(400, 'A', 20);
-    expect(limit.passesOverOldest).toBe(false);
+    expect(limit.passesOverOldest()).toBe(false);
     pass(400, 'B', 20);
-    expect(limit.passesOverOldest).toBe(false);
+    expect(limit.passesOverOldest()).toBe(false);
+  });
+
+  it("also if it serves older ones, but not the member's own", () => {
+    const { context, limit, pass } = memberIn(0);
+    context.pool.oldestFrom = (member) => (member === context.self ? ('own' as Digest) : undefined);
+    pass(300, 'A', 8);
+    expect(limit.passesOverOldest()).toBe(false);
+    pass(300, 'B', 8);
+    expect(limit.passesOverOldest()).toBe(true);
   });
 
   it('never while the epoch ends', () => {
     const { context, limit, pass } = memberIn(0);
     context.certifiedBoundary = sequence(48);
     pass(600, 'A', 20);
-    expect(limit.passesOverOldest).toBe(false);
+    expect(limit.passesOverOldest()).toBe(false);
   });
 });

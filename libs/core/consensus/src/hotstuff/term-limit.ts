@@ -5,6 +5,8 @@ import type { Context } from '../member/context';
 const VIEWS_MIN = 4;
 /** An envelope that an honest leader must first fetch is executed within this many views, however long they take. */
 const PASSED_OVER_VIEWS_MAX = 16;
+/** An honest leader serves the members' backlogs in turn, so a larger swarm needs this many views for each member. */
+const VIEWS_PER_BACKLOG = 4;
 
 /**
  * Gives each leader a term of equal length in time (Spec §4.6, ADR 62). The length does not depend on how fast any
@@ -17,8 +19,8 @@ export class TermLimit {
   /** When the term began, or this member last started or stopped waiting. Undefined until it first waits. */
   private changedAt: number | undefined;
   private isWaiting = false;
-  /** The oldest waiting envelope, and since when it has been the oldest in this term. */
-  private oldest: { readonly id: Digest; readonly view: View; readonly at: number } | undefined;
+  /** The oldest waiting envelope and this member's own oldest one, and since when each has been that in this term. */
+  private watched = new Map<Digest, { readonly view: View; readonly at: number }>();
 
   constructor(private readonly context: Context) {}
 
@@ -37,26 +39,29 @@ export class TermLimit {
     return this.elapsedMs >= this.context.timeouts.termMs / 2;
   }
 
-  /** True if the leader keeps proposing blocks without the oldest envelope, which the view timeout does not detect. */
-  get passesOverOldest(): boolean {
-    const { at, boundary, leader, pool, self, timeouts, view } = this.context;
-    const { oldest } = this;
+  /**
+   * Call this when a view begins. Returns true if the leader keeps proposing blocks without the oldest envelope, which the
+   * view timeout does not detect. This member's own oldest one counts too, because a leader can supply older ones.
+   */
+  passesOverOldest(): boolean {
+    const { at, boundary, committee, leader, pool, self, timeouts, view } = this.context;
+    const ids = [pool.oldest(), pool.oldestFrom(self)].filter((id) => id !== undefined);
+    this.watched = new Map(ids.map((id) => [id, this.watched.get(id) ?? { view, at }]));
     // While the epoch ends, envelopes wait for the next one.
-    if (oldest === undefined || oldest.id !== pool.oldest() || boundary > 0 || leader === self) return false;
+    if (boundary > 0 || leader === self) return false;
     const allowedMs = Math.max(timeouts.progressMs, timeouts.leastProgressMs);
-    return view - oldest.view >= PASSED_OVER_VIEWS_MAX && at - oldest.at > allowedMs;
+    const allowedViews = Math.max(PASSED_OVER_VIEWS_MAX, VIEWS_PER_BACKLOG * committee.n);
+    return this.watched.values().some((since) => view - since.view >= allowedViews && at - since.at > allowedMs);
   }
 
   /** Runs after every event. */
   update(isWaiting: boolean): void {
-    const { at, pool, view } = this.context;
+    const { at } = this.context;
     if (isWaiting !== this.isWaiting) {
       this.usedMs = this.elapsedMs;
       this.changedAt = at;
       this.isWaiting = isWaiting;
     }
-    const id = pool.oldest();
-    if (id !== this.oldest?.id) this.oldest = id === undefined ? undefined : { id, view, at };
   }
 
   onViewEntered(): void {
@@ -65,7 +70,7 @@ export class TermLimit {
     this.term = committee.termOf(view);
     this.usedMs = 0;
     if (this.changedAt !== undefined) this.changedAt = at;
-    this.oldest = undefined;
+    this.watched.clear();
   }
 
   /**

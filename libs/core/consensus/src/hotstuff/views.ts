@@ -127,7 +127,7 @@ export class Views {
     const { context, term } = this;
     if (term === undefined) return;
     if (term.leftMs <= 0) this.giveUp(context.view, 'term');
-    else if (term.passesOverOldest) this.giveUp(context.view, 'slow-leader');
+    else if (term.passesOverOldest()) this.giveUp(context.view, 'slow-leader');
   }
 
   private onCertificate(certificate: QuorumCertificate): void {
