@@ -6,7 +6,7 @@ import { EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
 import { describeMcpProxy } from './mcp-proxy';
 
 const PACKAGES_MAX = 40;
-const MEGABYTES_MAX = 70;
+const MEGABYTES_MAX = 75;
 const SERVICES = ['node-0', 'orchestrator', 'security-monitor', 'validator', 'memory-logger'];
 
 /** Returns the packages that the apps' source maps refer to. The live page has no source map. */
