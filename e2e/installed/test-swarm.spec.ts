@@ -103,12 +103,15 @@ describe('the test swarm of the installed client', () => {
   });
 
   it('starts no process or thread, opens no socket, and writes nothing to the home directory', async () => {
+    // The test runners above write to their home directory themselves.
+    mkdirSync(folder.file('unused-home'));
+    Object.assign(folder.env, { HOME: folder.file('unused-home') });
     const types = JSON.parse((await run('observed.cjs', OBSERVED)).split('\n').at(-1)!) as string[];
     // Standard output is a pipe. Importing `node:dns` creates a resolver, and a query would have a type of its own.
     const allowed = ['DNSCHANNEL', 'MESSAGEPORT', 'PIPEWRAP', 'PROMISE', 'RANDOMBYTESREQUEST', 'TickObject', 'Timeout'];
     expect(types).toContain('MESSAGEPORT');
     expect(types.filter((type) => !allowed.includes(type))).toEqual([]);
-    expect(readdirSync(folder.file('home'))).toEqual([]);
+    expect(readdirSync(folder.file('unused-home'))).toEqual([]);
   });
 
   it('lets the process exit with a pending ticket, even if the swarm is not closed', async () => {
