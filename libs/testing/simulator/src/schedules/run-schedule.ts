@@ -92,9 +92,10 @@ function resultOf(seed: number, cluster: Cluster): ScheduleResult {
   const { options, violations, trace, agreement, requests, admissions, conduct, network, witness } = cluster;
   const { committee } = cluster;
   const views = cluster.correctMembers.map(({ engine }) => {
-    const view = engine?.state().view;
-    if (view === undefined) return 0;
-    return committee.hasLongTerms ? committee.termOf(view) : view;
+    if (engine === undefined) return 0;
+    const { epoch, view } = engine.state();
+    const current = cluster.history.epochs.of(epoch) ?? committee;
+    return current.hasLongTerms ? current.termOf(view) : view;
   });
   return {
     seed,

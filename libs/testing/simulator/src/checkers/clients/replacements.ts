@@ -24,6 +24,7 @@ export function withClientIds(model: ClientModel, request: StateOperation): Stat
     case 'set_namespace':
       return { ...request, writers: all(request.writers ?? []), readers: all(request.readers ?? []) };
     case 'revoke_client':
+    case 'free_client':
       return { ...request, id: idOf(request.id) };
     default:
       return request;
