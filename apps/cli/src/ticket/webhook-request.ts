@@ -2,6 +2,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { isIP } from 'node:net';
 import { unescape } from 'node:querystring';
+import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { retryAfterMs, systemCode } from '@concordat/tooling';
 
@@ -100,7 +101,12 @@ async function exchange(route: Route, message: WebhookMessage, signal: AbortSign
   const { statusCode: status = 0, socket } = await send(proxy.url, tunnel, signal);
   if (!isSuccess(status))
     return { reason: `status ${status} from the proxy`, ...(status === PROXY_UNAUTHORIZED && { status }) };
-  return postTo(url, { createConnection: () => connect({ socket, host: hostOf(url), servername: serverNameOf(url) }) });
+  // Node.js refuses to start a request on a socket with unread bytes, such as the answer to a TLS handshake. It does not
+  // look into a plain stream.
+  const stream = Duplex.from({ readable: socket, writable: socket });
+  return postTo(url, {
+    createConnection: () => connect({ socket: stream, host: hostOf(url), servername: serverNameOf(url) }),
+  });
 }
 
 /**
