@@ -75,7 +75,8 @@ export class AttackedRun {
   async run(): Promise<Outcome | undefined> {
     const { batches, filter, endsTerms } = this.strategy;
     const broker = await startNatsServer({ binary: natsServerBinary() });
-    const link = filter && (await openFilteringLink(broker.url, this.duringAttack(filter)));
+    // The link costs CPU time and delay, so the baselines have it too.
+    const link = await openFilteringLink(broker.url, this.duringAttack(filter ?? (() => 0)));
     const faulty = {
       node: process.execPath,
       // With long timeouts, the faulty member does not give up its own view.
@@ -86,14 +87,14 @@ export class AttackedRun {
       },
       ...((batches ?? endsTerms) && { program: FAULTY_PROGRAM }),
     };
-    const options = { engine: this.engine, broker, natsUrls: [(link ?? broker).url], hosts: [faulty] };
+    const options = { engine: this.engine, broker, natsUrls: [link.url], hosts: [faulty] };
     return withSwarm(options, async (swarm, connectClient) => {
       const key = await stealKey(swarm.folder, broker.url);
       return this.measure({ swarm, connectClient, key }).finally(() => {
         key.swarm.close();
         return key.swarm.bus.close();
       });
-    }).finally(() => link?.close());
+    }).finally(() => link.close());
   }
 
   private duringAttack(filter: MessageFilter): MessageFilter {
