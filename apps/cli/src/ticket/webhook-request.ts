@@ -103,7 +103,8 @@ async function exchange(route: Route, message: WebhookMessage, signal: AbortSign
     return { reason: `status ${status} from the proxy`, ...(status === PROXY_UNAUTHORIZED && { status }) };
   // Node.js refuses to start a request on a socket with unread bytes, such as the answer to a TLS handshake. It does not
   // look into a plain stream.
-  const stream = Duplex.from({ readable: socket, writable: socket });
+  // The declarations of `Duplex.from` omit this documented form.
+  const stream = Duplex.from({ readable: socket, writable: socket } as unknown as Duplex);
   return postTo(url, {
     createConnection: () => connect({ socket: stream, host: hostOf(url), servername: serverNameOf(url) }),
   });
