@@ -1,4 +1,12 @@
-import { invariant, NULL_DIGEST, OUTCOMES, type Digest, type Sequence, dropOldest } from '@concordat/protocol';
+import {
+  invariant,
+  NULL_DIGEST,
+  OUTCOMES,
+  type Digest,
+  type Sequence,
+  type Status,
+  dropOldest,
+} from '@concordat/protocol';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import type { Decisions } from './engine';
@@ -9,11 +17,11 @@ const SPENT_MAX = 16_384;
 /** Executes decided batches in sequence order, each exactly once (Spec §3.2, §9.4). */
 export class Executor {
   /**
-   * The envelopes that contained a request with the outcome `expired` or `refused`, oldest first. Such a request does
-   * not use up its nonce, so without this set the envelope would be ordered again whenever it is resent. The set is
-   * local: it affects what this member proposes, but never an outcome.
+   * The envelopes that contained a request with the outcome `expired` or `refused`, oldest first, each with its sequence.
+   * Such a request does not use up its nonce, so the envelope would otherwise be ordered again whenever it is resent. The
+   * map is local: it affects what this member proposes, but never an outcome.
    */
-  private readonly spent = new Set<Digest>();
+  private readonly spent = new Map<Digest, Sequence>();
 
   constructor(
     private readonly context: Context,
@@ -40,8 +48,16 @@ export class Executor {
     return this.spent.has(id);
   }
 
-  private remember(id: Digest): void {
-    this.spent.add(id);
+  /**
+   * Admits a spent envelope again if a member waits for it after its sequence, as after a restart or a state transfer.
+   * That member would otherwise time out alone under every leader that refuses the envelope (Spec §10.1).
+   */
+  onStatus({ sequence, waiting }: Status): void {
+    for (const id of waiting) if ((this.spent.get(id) ?? Infinity) <= sequence) this.spent.delete(id);
+  }
+
+  private remember(id: Digest, sequence: Sequence): void {
+    this.spent.set(id, sequence);
     dropOldest(this.spent, SPENT_MAX);
   }
 
@@ -64,7 +80,7 @@ export class Executor {
       context.pool.remove(envelope.id);
       const own = outcomes.subarray(at, (at += envelope.summary.count));
       if (own.some((outcome) => outcome === OUTCOMES.expired || outcome === OUTCOMES.refused))
-        this.remember(envelope.id);
+        this.remember(envelope.id, sequence);
     }
     if (batch !== undefined) context.transit.onExecuted(batch.size);
     this.decisions.onExecuted(sequence, batch?.envelopes ?? []);

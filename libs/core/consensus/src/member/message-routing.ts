@@ -30,7 +30,7 @@ export function admitStatement(
 
 /** Passes a verified message to the component that handles its kind. */
 export function routeMessage(components: Components, message: Verified): void {
-  const { context, engine, checkpoints, reconfiguration, snapshotFetch, catchUp, admission } = components;
+  const { context, engine, executor, checkpoints, reconfiguration, snapshotFetch, catchUp, admission } = components;
   if (context.isReplay(message)) return;
   context.signedVotes.onMessage(message);
   if (message.epoch !== context.committee.epoch || message.sender === OBSERVER) {
@@ -47,6 +47,7 @@ export function routeMessage(components: Components, message: Verified): void {
       checkpoints.adopt(message.certificate);
       break;
     case 'status':
+      executor.onStatus(message);
       catchUp.onStatus(message);
       break;
     case 'fetch':
