@@ -24,7 +24,7 @@ describe('the mempool of signed request bundles', () => {
       ['high', 'high'],
       ['critical2', 'critical'],
     );
-    expect(pool.take(first, 4, 1 << 20).map(name)).toEqual(['low1', 'critical1', 'critical2', 'high']);
+    expect(pool.take(first, 4, 1 << 20).map(name)).toEqual(['critical1', 'critical2', 'low1', 'high']);
     expect(pool.take(first, 4, 1 << 20).map(name)).toEqual(['low2', 'normal']);
     expect(pool.hasUnproposed).toBe(false);
   });
@@ -44,7 +44,7 @@ describe('the mempool of signed request bundles', () => {
   it('does not starve a low-priority bundle', () => {
     const pool = poolOf(['low', 'low']);
     for (let i = 0; i < 50; i++) pool.admit(envelopeOf(`urgent${String(i)}`, { priority: 'critical' }), self);
-    expect(pool.take(first, 4, 1 << 20).map(name)[0]).toBe('low');
+    expect(pool.take(first, 4, 1 << 20).map(name)).toContain('low');
   });
 
   it('lets neither urgent nor non-urgent bundles starve when it is flooded with the other kind', () => {
@@ -159,9 +159,9 @@ describe("a batch while one member's backlog exceeds it", () => {
 
   it.each([
     ['small', 'small', 1, 1, 0],
-    ['small', 'large', 1, 8, 1],
-    ['large', 'large', 8, 8, 3],
-    ['large', 'small', 8, 1, 3],
+    ['small', 'large', 1, 8, 0],
+    ['large', 'large', 8, 8, 1],
+    ['large', 'small', 8, 1, 2],
   ])(
     "soon has another member's %s envelope, if those of the backlog are %s",
     (_own, _flood, count, floodCount, batches) => {
@@ -170,6 +170,32 @@ describe("a batch while one member's backlog exceeds it", () => {
       expect(batchesUntilServed(pool)).toBe(batches);
     },
   );
+
+  it.each([1, 5, 8])(
+    "gives another member's backlog three eighths, beside urgent envelopes of %d requests",
+    (count) => {
+      const pool = new Pool({ envelopesMax: 2_000, bytesMax: 1 << 24, members: 2 });
+      for (let at = 0; at < 400; at++)
+        pool.admit(envelopeOf(`flood${String(at)}`, { count, priority: 'critical' }), other);
+      for (let at = 0; at < 400; at++) pool.admit(envelopeOf(`honest${String(at)}`, { priority: 'low' }), self);
+      const taken = Array.from({ length: 40 }, (_, at) => pool.take(at as Sequence, 8, 1 << 20).map(name)).flat();
+      expect(taken.filter((each) => each.startsWith('honest')).length).toBeGreaterThanOrEqual(40 * 3 - 2);
+    },
+  );
+
+  it('soon has a new large envelope, although a backlog of small ones has long used the room beside large ones', () => {
+    const pool = new Pool({ envelopesMax: 10_000, bytesMax: 1 << 24, members: 5 });
+    for (let at = 0; at < 400; at++)
+      for (const origin of [1, 2, 3, 4])
+        pool.admit(
+          envelopeOf(`${String(origin)} ${String(at)}`, { count: origin === 4 ? 1 : 5 }),
+          origin as MemberIndex,
+        );
+    for (let at = 0; at < 100; at++) pool.take(at as Sequence, 8, 1 << 20);
+    pool.admit(envelopeOf('honest', { count: 5 }), self);
+    const next = Array.from({ length: 8 }, (_, at) => pool.take(at as Sequence, 8, 1 << 20).map(name));
+    expect(next.flat()).toContain('honest');
+  });
 
   it("has another member's envelope even if the member with the backlog relayed it first", () => {
     const pool = floodedPool(1);

@@ -10,7 +10,7 @@ import {
   type Rejection,
   type Sequence,
 } from '@concordat/protocol';
-import { shareOf } from './batch-share';
+import { shareOf, type BatchSize } from './batch-share';
 import { FairOrder } from './fair-order';
 
 interface Entry {
@@ -47,15 +47,14 @@ interface Share {
 }
 
 /**
- * The fraction 1 / `OLDEST_SHARE` of each batch is reserved for the oldest envelopes, so that urgent envelopes cannot
- * starve the others.
+ * The fraction of the full batches that is reserved for the oldest envelopes. Progress timers run for those, and urgent
+ * envelopes must not starve the others.
  */
-const OLDEST_SHARE = 4;
-/** The fraction of a batch in which the members' backlogs are served in turn, if they do not all fit. */
-const FAIR_SHARE = 1 / 2;
+const OLDEST_SHARE = 1 / 4;
 
 /** Identifies a backlog: that of a member, the overdue envelopes, or those from a FETCH or a failed proposal. */
 type Backlog = MemberIndex | 'overdue' | 'unrelayed';
+type Queue = Backlog | 'oldest';
 
 /**
  * The envelopes that this member has accepted and not yet executed, in order of arrival. Both engines fill their
@@ -75,7 +74,7 @@ export class Pool {
   /** The envelopes that this member has admitted and does not offer for ordering yet. */
   private readonly held = new Set<Entry>();
   private readonly shares = new Map<MemberIndex, Share>();
-  private readonly fairOrder = new FairOrder<Backlog>();
+  private readonly fairOrder = new FairOrder<Queue>();
   private totalBytes = 0;
   private heldBytes = 0;
   private unproposedRequests = 0;
@@ -234,17 +233,18 @@ export class Pool {
   }
 
   /**
-   * Selects the envelopes for the next batch and marks them as proposed at `sequence`. Takes some of the oldest and
-   * some of each backlog first, and then the rest by priority. Returns at least one envelope if any is unproposed.
+   * Selects the envelopes for the next batch (Spec §3.8), and marks them as proposed at `sequence`. Returns at least one
+   * envelope if any is unproposed.
    */
   take(sequence: Sequence, requestsMax: number, bytesMax: number): Envelope[] {
     const taken: Envelope[] = [];
     let requests = 0;
     let bytes: number = BATCH_OVERHEAD_BYTES.batch;
-    const tryTake = (entry: Entry, requestLimit: number): boolean => {
+    const tryTake = (entry: Entry): boolean => {
+      if (entry.proposedAt !== undefined) return true;
       const { envelope } = entry;
       const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.envelope;
-      if (taken.length > 0 && (bytes + size > bytesMax || requests + envelope.summary.count > requestLimit))
+      if (taken.length > 0 && (bytes + size > bytesMax || requests + envelope.summary.count > requestsMax))
         return false;
       taken.push(envelope);
       requests += envelope.summary.count;
@@ -252,38 +252,10 @@ export class Pool {
       this.propose(entry, sequence);
       return true;
     };
-    const hasBacklog = this.fills(requestsMax, bytesMax - bytes - this.entries.size * BATCH_OVERHEAD_BYTES.envelope);
-    const takeInTurn = (): void => {
-      const backlogs = hasBacklog ? this.backlogs() : undefined;
-      if (backlogs === undefined || backlogs.size < 2) return;
-      const size = { requestsMax, bytesMax };
-      const sizeOf = ({ envelope, proposedAt }: Entry): number =>
-        proposedAt === undefined ? shareOf(envelope, size) : 0;
-      let share = 0;
-      for (const entry of this.fairOrder.merge(backlogs, sizeOf)) {
-        if (share >= FAIR_SHARE) return;
-        share += sizeOf(entry);
-        if (entry.proposedAt === undefined && !tryTake(entry, requestsMax)) return;
-      }
-    };
-    const takeOldest = (): void => {
-      const limit = requests + requestsMax / OLDEST_SHARE;
-      for (const entry of this.entries.values()) {
-        if (requests >= Math.min(limit, requestsMax)) return;
-        if (this.isQueued(entry) && !tryTake(entry, requestsMax)) return;
-      }
-    };
-    // Alternate between batches that start with the oldest envelopes and batches that start with the backlogs.
-    // Neither group can then delay the other by more than one batch, however large its envelopes are.
-    const isOldestsTurn = sequence % 2 === 0;
-    if (isOldestsTurn) takeOldest();
-    takeInTurn();
-    if (!isOldestsTurn) takeOldest();
-    for (let priority = PRIORITIES.length - 1; priority >= 0; priority--) {
-      for (const entry of this.unproposed[priority]?.values() ?? []) {
-        if (requests >= requestsMax || !tryTake(entry, requestsMax)) return taken;
-      }
-    }
+    const oldest = [...this.entries.values()].filter((entry) => this.isQueued(entry));
+    if (this.fills(requestsMax, bytesMax - bytes - oldest.length * BATCH_OVERHEAD_BYTES.envelope))
+      this.takeInTurn(oldest, { requestsMax, bytesMax }, tryTake);
+    else oldest.forEach(tryTake);
     return taken;
   }
 
@@ -341,7 +313,20 @@ export class Pool {
     share.bytes -= entry.envelope.bytes.length;
   }
 
-  /** Returns the envelopes that are not yet proposed, by backlog and oldest first. */
+  /** Gives the oldest envelopes their share, and the backlogs equal parts of the rest. */
+  private takeInTurn(oldest: readonly Entry[], size: BatchSize, tryTake: (entry: Entry) => boolean): void {
+    const backlogs = this.backlogs();
+    const oldestCost = (1 / OLDEST_SHARE - 1) / backlogs.size;
+    // An envelope is in several queues. It counts only for the one that serves it first.
+    const costOf = ({ envelope, proposedAt }: Entry, queue: Queue): number =>
+      proposedAt === undefined ? shareOf(envelope, size) * (queue === 'oldest' ? oldestCost : 1) : 0;
+    this.fairOrder.serve(new Map<Queue, readonly Entry[]>([['oldest', oldest], ...backlogs]), costOf, tryTake);
+  }
+
+  /**
+   * Returns the unproposed envelopes of each backlog, most urgent first. A priority counts only within its backlog,
+   * because a faulty member can give any priority to its own envelopes.
+   */
   private backlogs(): Map<Backlog, Entry[]> {
     const backlogs = new Map<Backlog, Entry[]>();
     const add = (key: Backlog, entry: Entry): void => {
@@ -351,12 +336,13 @@ export class Pool {
     };
     for (const id of new Set(this.overdue.values())) {
       const entry = this.entries.get(id);
-      if (entry !== undefined && entry.proposedAt === undefined) add('overdue', entry);
+      if (entry !== undefined && this.isQueued(entry)) add('overdue', entry);
     }
-    for (const entry of this.entries.values()) {
-      if (!this.isQueued(entry)) continue;
-      add(entry.backlog, entry);
-      entry.alsoFrom?.forEach((member) => add(member, entry));
+    for (const queue of this.unproposed.toReversed()) {
+      for (const entry of queue.values()) {
+        add(entry.backlog, entry);
+        entry.alsoFrom?.forEach((member) => add(member, entry));
+      }
     }
     return backlogs;
   }

@@ -1,8 +1,8 @@
 import type { ReplicaEvent } from '@concordat/consensus';
-import type { MemberIndex, Signed, View } from '@concordat/protocol';
+import type { MemberIndex, Signed } from '@concordat/protocol';
 import type { AdversaryTools } from '../adversaries/adversary';
 import type { NetworkRule, ScheduleOptions } from '../schedules/schedule';
-import { colludingClient, hidesBacklog, PATIENT, type Collusion } from '../testing/colluding-client';
+import { colludingClient, endingTerms, hidesBacklog, PATIENT, type Collusion } from '../testing/colluding-client';
 import { late, lost } from '../testing/scene';
 import { STEADY, SteadyLoad } from '../testing/steady-load';
 import { packetOf } from '../world/packet';
@@ -82,26 +82,6 @@ const ordersSingly: Collusion = (tools) => {
     },
   };
 };
-
-/** Also requests a view change as soon as another member leads, so that each honest leader gets only its term. */
-const endingTerms =
-  (strategy: Collusion): Collusion =>
-  (tools, client) => {
-    const adversary = strategy(tools, client);
-    let view = 0 as View;
-    return {
-      ...adversary,
-      divert(message, to) {
-        if (message.kind === 'status') view = message.view;
-        return adversary.divert(message, to);
-      },
-      steer(event, leads) {
-        if (leads()) return adversary.steer?.(event, leads) ?? [event];
-        const { at, clock } = event;
-        return event.kind === 'timer' ? [event, { kind: 'giveUp', view, at, clock }] : [event];
-      },
-    };
-  };
 
 const MINUTE_MS = 60_000;
 /** A term with the default timeouts. */
