@@ -87,7 +87,13 @@ export const BENCHMARKS = {
   attacked: {
     file: 'swarm/attacked/main.ts',
     about: 'the throughput and longest call beside one member that slows the swarm, compared with a healthy swarm',
-    args: '[all | STRATEGY,...] [pbft | hotstuff | both]',
+    args: '[all | STRATEGY,...] [pbft | hotstuff | both] [ROUNDS]',
+    processes: true,
+  },
+  'view-change': {
+    file: 'swarm/view-change.ts',
+    about: 'the time that a planned change of the leader costs under load, also past a member that is down',
+    args: '[pbft | hotstuff | both]',
     processes: true,
   },
   delay: {

@@ -16,7 +16,7 @@ import type { Attacker, Strategy } from './strategies';
 
 /** Members measure their first round trips while they start, and need this time to correct them. */
 const WARM_UP_MS = 12_000;
-/** The time that the swarm and the clients get to react to the attack or the crash. */
+/** The time that the swarm and the clients get to react to the attack. */
 const REACTION_MS = 5_000;
 /** A whole rotation of four PBFT leaders, so that the result does not depend on whose terms are measured. */
 const MEASURED_MS = 20_000;
@@ -58,7 +58,7 @@ function startClients(swarm: Swarm, httpLink: Link | undefined): Worker {
 }
 
 /**
- * Measures one strategy on a new swarm, or a crash of the faulty member in its place. The crash needs its own swarm,
+ * Measures one strategy on a new swarm. The healthy baseline, an empty strategy, needs its own swarm of the same age,
  * because members become much faster during their first minute, as V8 compiles their code.
  */
 export class AttackedRun {
@@ -68,14 +68,13 @@ export class AttackedRun {
   constructor(
     private readonly engine: EngineName,
     private readonly strategy: Strategy,
-    private readonly fault: 'attack' | 'crash',
   ) {}
 
   /** Resolves with undefined if the faulty member lost its PBFT leadership before the attack. */
   async run(): Promise<Outcome | undefined> {
     const { batches, filter, endsTerms } = this.strategy;
     const broker = await startNatsServer({ binary: natsServerBinary() });
-    // The link costs CPU time and delay, so the baselines have it too.
+    // The link costs CPU time and delay, so the baseline has it too.
     const link = await openFilteringLink(broker.url, this.duringAttack(filter ?? (() => 0)));
     const faulty = {
       node: process.execPath,
@@ -120,10 +119,6 @@ export class AttackedRun {
       await once(clients, 'message');
       await pause(WARM_UP_MS);
       if (((await this.leaderOf(swarm)) ?? FAULTY) !== FAULTY) return undefined;
-      if (this.fault === 'crash') {
-        await faulty.end('SIGKILL');
-        return { served: await servedAfterReaction(clients), evidence: {} };
-      }
 
       this.isAttacking = true;
       const httpBytes = httpLink?.forwarded.out ?? 0;

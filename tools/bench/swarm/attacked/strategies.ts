@@ -102,6 +102,11 @@ export const STRATEGIES: Readonly<Record<string, Strategy>> = {
   'colluding-clients': {
     batches: { envelopes: 5, backlog: { envelopes: 10, step: 10, requestsEach: 100 }, holdMs: 400 },
   },
+  // Keeps the backups busy with full batches, because they then allow it more time for the other requests.
+  'busy-backups': {
+    batches: { envelopes: 12, backlog: { envelopes: 10, step: 10, requestsEach: 80 }, holdMs: 100 },
+    isFlood: true,
+  },
   'old-deployment': { filter: ATTACKS.partition.networkFault(1, SOURCES), prepare: relayOldDeployment },
   'read-flood': { prepare: floodReadRounds, isFlood: true },
   'responses-2500': slowResponses(2_500),
