@@ -28,6 +28,7 @@ function foreignTests(file) {
     tests: tests.map((test) => ({
       ...test,
       input_series: test.input_series.flatMap(foreignCopies),
+      alert_rule_test: test.alert_rule_test?.map((each) => ({ ...each, exp_alerts: [] })),
       promql_expr_test: test.promql_expr_test.map(({ eval_time: time }) => ({
         expr: '{__name__=~"ALERTS|.+:.+"}',
         eval_time: time,
