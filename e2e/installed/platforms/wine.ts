@@ -37,6 +37,8 @@ export class Wine {
       NODE_OPTIONS: `--require ${JSON.stringify(windowsPath(join(ROOT, 'tools/jest/close-default-ports.cjs')))}`,
       PYTHONPATH: windowsPath(join(ROOT, 'clients/python')),
       PYTHONIOENCODING: 'utf-8',
+      // Debian's Wine 10 aborts if this variable is set.
+      TMPDIR: undefined,
       WINEDEBUG: '-all',
       WINEDLLOVERRIDES: 'mscoree,mshtml=',
       WINEPATH: [String.raw`C:\Program Files\nodejs`, ...folders].join(';'),
