@@ -1,6 +1,6 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@concordat/until';
@@ -83,12 +83,9 @@ export class Wine {
     return output;
   }
 
-  /** Has npm create the batch files of the project's commands, without the one construct at which Wine 8 stops. */
+  /** Has npm create the batch files of the project's commands. */
   async linkCommands(): Promise<void> {
     await this.run('cmd', '/c', 'npm', 'rebuild', '--ignore-scripts');
-    const folder = join(this.project, 'node_modules/.bin');
-    for (const file of readdirSync(folder).map((name) => join(folder, name)))
-      writeFileSync(file, readFileSync(file, 'utf8').replace(/^endLocal & goto #_undefined_#.*?& /m, ''));
   }
 
   /** Ends all processes of this system. */
