@@ -1,4 +1,5 @@
 import {
+  asciiBytes,
   signMessage,
   type Authentic,
   type Digest,
@@ -13,7 +14,7 @@ import { packetOf } from '../world/packet';
 import { STEADY, type SteadyLoad } from './steady-load';
 
 /** Creates a valid envelope with this number of requests, from a client that colludes with the faulty member. */
-export type ColludingClient = (count: number, priority?: Priority) => Authentic;
+export type ColludingClient = (count: number, priority?: Priority, valueBytes?: number) => Authentic;
 export type Collusion = (tools: AdversaryTools, client: ColludingClient) => Adversary;
 
 /** The faulty member's own engine never gives up on a view. */
@@ -23,15 +24,17 @@ export function colludingClient({ cluster: { signatures } }: SteadyLoad): Collud
   const workload = new Workload(quickHash, new Random(99), signatures, START, STEADY.workload);
   const { signer, requests } = workload.ofClient(0, { text: 'padding' });
   let firstNonce = 1n;
-  return (count, priority = 'normal') => {
-    const repeated = Array.from({ length: count }, () => requests.map((each) => ({ ...each, priority }))).flat();
+  return (count, priority = 'normal', valueBytes = 0) => {
+    const shape = { priority, ...(valueBytes > 0 && { value: asciiBytes(JSON.stringify('x'.repeat(valueBytes))) }) };
+    const repeated = Array.from({ length: count }, () => requests.map((each) => ({ ...each, ...shape }))).flat();
     const envelope = signatures.signEnvelope({ signer, firstNonce, requests: repeated });
     firstNonce += BigInt(count);
     return envelope as Authentic;
   };
 }
 
-function relay(tools: AdversaryTools, to: readonly MemberIndex[], ...envelopes: Authentic[]): void {
+/** Sends envelopes to these members, as the faulty member. */
+export function relay(tools: AdversaryTools, to: readonly MemberIndex[], ...envelopes: Authentic[]): void {
   const draft = { kind: 'requests', view: 0 as View, sequence: 0 as Sequence, envelopes } as const;
   const packet = packetOf(signMessage(tools.signer, draft));
   for (const member of to) tools.transmit(member, packet);
