@@ -8,7 +8,7 @@ export class FairOrder<Key> {
   private time = 0;
 
   /**
-   * Fills one batch. The first item that `tryTake` refuses begins the next batch. The other queues may use the room that
+   * Fills one batch. The first item that `tryTake` refuses keeps its position. The other queues may use the room that
    * it leaves, without advancing their positions: a queue of large items would otherwise gain an unbounded lead.
    */
   serve<Item>(

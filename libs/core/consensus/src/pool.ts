@@ -75,6 +75,8 @@ export class Pool {
   private readonly held = new Set<Entry>();
   private readonly shares = new Map<MemberIndex, Share>();
   private readonly fairOrder = new FairOrder<Queue>();
+  /** The first envelope that did not fit into an earlier batch. */
+  private refused: { readonly entry: Entry; wasOvertaken: boolean } | undefined;
   private totalBytes = 0;
   private heldBytes = 0;
   private unproposedRequests = 0;
@@ -244,8 +246,10 @@ export class Pool {
       if (entry.proposedAt !== undefined) return true;
       const { envelope } = entry;
       const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.envelope;
-      if (taken.length > 0 && (bytes + size > bytesMax || requests + envelope.summary.count > requestsMax))
+      if (taken.length > 0 && (bytes + size > bytesMax || requests + envelope.summary.count > requestsMax)) {
+        this.refused ??= { entry, wasOvertaken: false };
         return false;
+      }
       taken.push(envelope);
       requests += envelope.summary.count;
       bytes += size;
@@ -253,6 +257,7 @@ export class Pool {
       return true;
     };
     const oldest = [...this.entries.values()].filter((entry) => this.isQueued(entry));
+    this.retryRefused(oldest, tryTake);
     if (this.fills(requestsMax, bytesMax - bytes - oldest.length * BATCH_OVERHEAD_BYTES.envelope))
       this.takeInTurn(oldest, { requestsMax, bytesMax }, tryTake);
     else oldest.forEach(tryTake);
@@ -311,6 +316,20 @@ export class Pool {
     if (share === undefined) return;
     share.envelopes--;
     share.bytes -= entry.envelope.bytes.length;
+  }
+
+  /**
+   * Lets smaller envelopes overtake a refused one for only one batch. An envelope that needs a whole batch would otherwise
+   * wait for as long as a small one arrives before each batch.
+   */
+  private retryRefused(queued: readonly Entry[], tryTake: (entry: Entry) => boolean): void {
+    const { refused } = this;
+    if (refused === undefined || !queued.includes(refused.entry)) this.refused = undefined;
+    else if (!refused.wasOvertaken) refused.wasOvertaken = true;
+    else {
+      this.refused = undefined;
+      tryTake(refused.entry);
+    }
   }
 
   /** Gives the oldest envelopes their share, and the backlogs equal parts of the rest. */
