@@ -219,9 +219,14 @@ export class Pool {
     return this.common.keys().next().value;
   }
 
-  /** Like `oldest`, but among the envelopes that came from one member. */
+  /** Like `oldest`, but among the most urgent envelopes from one member, which a leader takes first from its backlog. */
   oldestFrom(member: MemberIndex): Digest | undefined {
-    return this.common.values().find((id) => this.entries.get(id)?.origin === member);
+    let first: Entry | undefined;
+    for (const id of this.common) {
+      const entry = this.entries.get(id);
+      if (entry?.origin === member && entry.priority > (first?.priority ?? -1)) first = entry;
+    }
+    return first?.envelope.id;
   }
 
   /** Returns the ids of the `max` oldest envelopes that all members are expected to know. */
