@@ -44,12 +44,13 @@ export class TermLimit {
    * view timeout does not detect. This member's own oldest one counts too, because a leader can supply older ones.
    */
   passesOverOldest(): boolean {
-    const { at, boundary, committee, leader, pool, self, timeouts, view } = this.context;
+    const { at, boundary, committee, leader, pool, self, timeouts, transit, view } = this.context;
     const ids = [pool.oldest(), pool.oldestFrom(self)].filter((id) => id !== undefined);
     this.watched = new Map(ids.map((id) => [id, this.watched.get(id) ?? { view, at }]));
     // While the epoch ends, envelopes wait for the next one.
     if (boundary > 0 || leader === self) return false;
-    const allowedMs = Math.max(timeouts.progressMs, timeouts.leastProgressMs);
+    // If the leader must fetch the envelope, this member answers only after the allowance for its size (Spec §3.9).
+    const allowedMs = Math.max(timeouts.progressMs + transit.ms, timeouts.leastProgressMs);
     const allowedViews = Math.max(PASSED_OVER_VIEWS_MAX, VIEWS_PER_BACKLOG * committee.n);
     return this.watched.values().some((since) => view - since.view >= allowedViews && at - since.at > allowedMs);
   }
