@@ -52,8 +52,8 @@ interface Share {
  */
 const OLDEST_SHARE = 1 / 4;
 
-/** Identifies a backlog: that of a member, the overdue envelopes, or those from a FETCH or a failed proposal. */
-type Backlog = MemberIndex | 'overdue' | 'unrelayed';
+/** Identifies a backlog: that of a member, or the envelopes from a FETCH or a failed proposal. */
+type Backlog = MemberIndex | 'unrelayed';
 type Queue = Backlog | 'oldest';
 
 /**
@@ -69,7 +69,7 @@ export class Pool {
   private readonly common = new Set<Digest>();
   /** The envelopes that are not yet proposed: one queue per priority, each in order of arrival. */
   private readonly unproposed: readonly Map<Digest, Entry>[] = PRIORITIES.map(() => new Map<Digest, Entry>());
-  /** The envelope for which each other member has waited longest. These envelopes form a backlog of their own. */
+  /** The envelope for which each other member has waited longest. It comes first in that member's backlog. */
   private readonly overdue = new Map<MemberIndex, Digest>();
   /** The envelopes that this member has admitted and does not offer for ordering yet. */
   private readonly held = new Set<Entry>();
@@ -358,9 +358,9 @@ export class Pool {
       if (backlog === undefined) backlogs.set(key, [entry]);
       else backlog.push(entry);
     };
-    for (const id of new Set(this.overdue.values())) {
+    for (const [member, id] of this.overdue) {
       const entry = this.entries.get(id);
-      if (entry !== undefined && this.isQueued(entry)) add('overdue', entry);
+      if (entry !== undefined && this.isQueued(entry)) add(member, entry);
     }
     for (const queue of this.unproposed.toReversed()) {
       for (const entry of queue.values()) {
