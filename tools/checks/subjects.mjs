@@ -5,9 +5,15 @@ import { isAt } from './specs.mjs';
 /** @import { Check, Project } from './types' */
 
 /** The code that orders requests and catches up. It does not determine a request's result. */
-export const ENGINES = ['pbft/', 'hotstuff/', 'member/', 'attack/', 'pool.ts', 'fair-order.ts', 'batch-share.ts'].map(
-  (path) => `libs/core/consensus/src/${path}`,
-);
+export const ENGINES = [
+  'pbft/',
+  'hotstuff/',
+  'member/',
+  'attack/',
+  'pool.ts',
+  'fair-order.ts',
+  'batch-selection.ts',
+].map((path) => `libs/core/consensus/src/${path}`);
 export const CLIENTS = ['libs/sdk/client/', 'libs/sdk/agent-tools/', 'clients/python/'];
 export const DEPLOYMENT_FILES = ['k8s/', 'docker-compose.yml', 'systemd/', 'tools/test-host/'];
 /** The suites of the releases run the examples of a release's own pages, and do not read this version's specification. */

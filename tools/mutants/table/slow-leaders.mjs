@@ -99,7 +99,7 @@ export const SLOW_LEADERS = [
     name: 'backlogs-served-by-age',
     section: '3.8',
     rule: "A leader serves the members' backlogs in turn.",
-    patches: [patch('consensus/pool', ', ...backlogs]', ']')],
+    patches: [patch('consensus/batch-selection', ', ...backlogs]', ']')],
     killers: [
       test(SWARM, "with pbft, an honest leader does not let one member's backlog delay the clients of the others"),
     ],
@@ -108,7 +108,7 @@ export const SLOW_LEADERS = [
     name: 'oldest-take-every-batch',
     section: '3.8',
     rule: 'The oldest envelopes get only a quarter of the full batches, whatever their size.',
-    patches: [patch('consensus/pool', "queue === 'oldest' ? oldestCost : 1", '1 - Number(queue === `oldest`) / 2')],
+    patches: [patch('consensus/batch-selection', '(1 / OLDEST_SHARE - 1) / backlogs.size', '1 / 2')],
     killers: [test('consensus/pool')],
   },
   {
@@ -117,6 +117,40 @@ export const SLOW_LEADERS = [
     rule: 'A backlog of large envelopes gains no lead from the room that it leaves in batches.',
     patches: [patch('consensus/fair-order', 'isSpareRoom = true;', '')],
     killers: [test('consensus/pool')],
+  },
+  {
+    name: 'large-envelope-starves',
+    section: '3.8',
+    rule: 'Small envelopes overtake one that did not fit for only one batch.',
+    patches: [patch('consensus/batch-selection', 'this.retryRefused(waiting, batch);', '')],
+    killers: [test('consensus/pool')],
+  },
+  {
+    name: 'overdue-envelopes-share-a-backlog',
+    section: '3.8',
+    rule: "A member's overdue envelope does not wait for that of another member.",
+    patches: [
+      patch(
+        'consensus/pool',
+        'this.isQueued(entry)) add(member, entry)',
+        "this.isQueued(entry)) add('unrelayed', entry)",
+      ),
+    ],
+    killers: [test('consensus/pool')],
+  },
+  {
+    name: 'member-watches-less-urgent-envelope',
+    section: '4.6',
+    rule: 'A member watches the envelope that a leader takes first from its backlog.',
+    patches: [patch('consensus/pool', 'entry.priority > (first?.priority ?? -1)', 'first === undefined')],
+    killers: [test('consensus/pool')],
+  },
+  {
+    name: 'fetch-ends-honest-term',
+    section: '4.6',
+    rule: 'A leader gets the time to fetch a large envelope before a member ends its term.',
+    patches: [patch('hotstuff/term-limit', ' + transit.ms', ' + 0 * transit.ms')],
+    killers: [test('hotstuff/term-limit')],
   },
   {
     name: 'replay-strands-restarted-member',

@@ -197,6 +197,27 @@ describe("a batch while one member's backlog exceeds it", () => {
     expect(next.flat()).toContain('honest');
   });
 
+  it('soon has an envelope that needs all of it, although an urgent one arrives before each batch', () => {
+    const pool = new Pool({ envelopesMax: 1_000, bytesMax: 1 << 24, members: 1 });
+    pool.admit(envelopeOf('large', { count: 100 }), self);
+    const batches = [1, 2, 3].map((at) => {
+      pool.admit(envelopeOf('small', { nonce: BigInt(at), priority: 'high' }), self);
+      return pool.take(at as Sequence, 100, 1 << 20).map(name);
+    });
+    expect(batches).toEqual([['small'], ['small'], ['large']]);
+  });
+
+  it("soon has one member's overdue envelope, although another member names a new one before each batch", () => {
+    const pool = floodedPool(8);
+    const ids = pool.all().map(({ envelope }) => envelope.id);
+    const batches = [1, 2, 3].map((at) => {
+      pool.expedite(ids.at(-1 - at)!, other);
+      pool.expedite(ids.at(-1)!, self);
+      return pool.take(at as Sequence, 8, 1 << 20).map(name);
+    });
+    expect(batches.flat()).toContain('flood49');
+  });
+
   it("has another member's envelope even if the member with the backlog relayed it first", () => {
     const pool = floodedPool(1);
     for (const origin of [other, self]) pool.admit(envelopeOf('honest'), origin);
@@ -210,6 +231,12 @@ describe("a batch while one member's backlog exceeds it", () => {
     pool.admit(envelopeOf('honest'), self);
     expect(batchesUntilServed(pool)).toBe(0);
   });
+});
+
+it("a pool names the oldest of a member's most urgent envelopes", () => {
+  const pool = poolOf(['normal', 'normal'], ['high 1', 'high'], ['high 2', 'high']);
+  pool.admit(envelopeOf('of another member', { priority: 'critical' }), other);
+  expect(name(pool.get(pool.oldestFrom(self)!)!)).toBe('high 1');
 });
 
 it('a pool drops an old proposed envelope also after a view change, and keeps a newer one', () => {

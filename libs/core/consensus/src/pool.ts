@@ -1,5 +1,5 @@
 import {
-  BATCH_OVERHEAD_BYTES,
+  getOrInsert,
   PRIORITIES,
   reject,
   type Authentic,
@@ -10,8 +10,7 @@ import {
   type Rejection,
   type Sequence,
 } from '@concordat/protocol';
-import { shareOf, type BatchSize } from './batch-share';
-import { FairOrder } from './fair-order';
+import { BatchSelection, type Backlog } from './batch-selection';
 
 interface Entry {
   readonly envelope: Envelope;
@@ -47,16 +46,6 @@ interface Share {
 }
 
 /**
- * The fraction of the full batches that is reserved for the oldest envelopes. Progress timers run for those, and urgent
- * envelopes must not starve the others.
- */
-const OLDEST_SHARE = 1 / 4;
-
-/** Identifies a backlog: that of a member, or the envelopes from a FETCH or a failed proposal. */
-type Backlog = MemberIndex | 'unrelayed';
-type Queue = Backlog | 'oldest';
-
-/**
  * The envelopes that this member has accepted and not yet executed, in order of arrival. Both engines fill their
  * batches from the pool.
  */
@@ -74,9 +63,7 @@ export class Pool {
   /** The envelopes that this member has admitted and does not offer for ordering yet. */
   private readonly held = new Set<Entry>();
   private readonly shares = new Map<MemberIndex, Share>();
-  private readonly fairOrder = new FairOrder<Queue>();
-  /** The first envelope that did not fit into an earlier batch. */
-  private refused: { readonly entry: Entry; wasOvertaken: boolean } | undefined;
+  private readonly selection = new BatchSelection();
   private totalBytes = 0;
   private heldBytes = 0;
   private unproposedRequests = 0;
@@ -244,28 +231,10 @@ export class Pool {
    * envelope if any is unproposed.
    */
   take(sequence: Sequence, requestsMax: number, bytesMax: number): Envelope[] {
-    const taken: Envelope[] = [];
-    let requests = 0;
-    let bytes: number = BATCH_OVERHEAD_BYTES.batch;
-    const tryTake = (entry: Entry): boolean => {
-      if (entry.proposedAt !== undefined) return true;
-      const { envelope } = entry;
-      const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.envelope;
-      if (taken.length > 0 && (bytes + size > bytesMax || requests + envelope.summary.count > requestsMax)) {
-        this.refused ??= { entry, wasOvertaken: false };
-        return false;
-      }
-      taken.push(envelope);
-      requests += envelope.summary.count;
-      bytes += size;
-      this.propose(entry, sequence);
-      return true;
-    };
-    const oldest = [...this.entries.values()].filter((entry) => this.isQueued(entry));
-    this.retryRefused(oldest, tryTake);
-    if (this.fills(requestsMax, bytesMax - bytes - oldest.length * BATCH_OVERHEAD_BYTES.envelope))
-      this.takeInTurn(oldest, { requestsMax, bytesMax }, tryTake);
-    else oldest.forEach(tryTake);
+    const waiting: Envelope[] = [];
+    for (const entry of this.entries.values()) if (this.isQueued(entry)) waiting.push(entry.envelope);
+    const taken = this.selection.next(waiting, { requestsMax, bytesMax }, () => this.backlogs());
+    for (const envelope of taken) this.noteProposed(envelope, sequence);
     return taken;
   }
 
@@ -324,39 +293,13 @@ export class Pool {
   }
 
   /**
-   * Lets smaller envelopes overtake a refused one for only one batch. An envelope that needs a whole batch would otherwise
-   * wait for as long as a small one arrives before each batch.
-   */
-  private retryRefused(queued: readonly Entry[], tryTake: (entry: Entry) => boolean): void {
-    const { refused } = this;
-    if (refused === undefined || !queued.includes(refused.entry)) this.refused = undefined;
-    else if (!refused.wasOvertaken) refused.wasOvertaken = true;
-    else {
-      this.refused = undefined;
-      tryTake(refused.entry);
-    }
-  }
-
-  /** Gives the oldest envelopes their share, and the backlogs equal parts of the rest. */
-  private takeInTurn(oldest: readonly Entry[], size: BatchSize, tryTake: (entry: Entry) => boolean): void {
-    const backlogs = this.backlogs();
-    const oldestCost = (1 / OLDEST_SHARE - 1) / backlogs.size;
-    // An envelope is in several queues. It counts only for the one that serves it first.
-    const costOf = ({ envelope, proposedAt }: Entry, queue: Queue): number =>
-      proposedAt === undefined ? shareOf(envelope, size) * (queue === 'oldest' ? oldestCost : 1) : 0;
-    this.fairOrder.serve(new Map<Queue, readonly Entry[]>([['oldest', oldest], ...backlogs]), costOf, tryTake);
-  }
-
-  /**
    * Returns the unproposed envelopes of each backlog, most urgent first. A priority counts only within its backlog,
    * because a faulty member can give any priority to its own envelopes.
    */
-  private backlogs(): Map<Backlog, Entry[]> {
-    const backlogs = new Map<Backlog, Entry[]>();
-    const add = (key: Backlog, entry: Entry): void => {
-      const backlog = backlogs.get(key);
-      if (backlog === undefined) backlogs.set(key, [entry]);
-      else backlog.push(entry);
+  private backlogs(): Map<Backlog, Envelope[]> {
+    const backlogs = new Map<Backlog, Envelope[]>();
+    const add = (key: Backlog, { envelope }: Entry): void => {
+      getOrInsert(backlogs, key, () => []).push(envelope);
     };
     for (const [member, id] of this.overdue) {
       const entry = this.entries.get(id);

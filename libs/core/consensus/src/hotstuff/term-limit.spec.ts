@@ -99,6 +99,15 @@ describe('a HotStuff leader passes over the oldest envelope', () => {
     expect(limit.passesOverOldest()).toBe(true);
   });
 
+  it('only after the allowance for the waiting bytes, because it may have to fetch the envelope', () => {
+    const { context, limit, pass } = memberIn(0);
+    Object.defineProperty(context.transit, 'ms', { value: 400 });
+    pass(900, 'A', 20);
+    expect(limit.passesOverOldest()).toBe(false);
+    pass(1, 'A');
+    expect(limit.passesOverOldest()).toBe(true);
+  });
+
   it('never while the epoch ends', () => {
     const { context, limit, pass } = memberIn(0);
     context.certifiedBoundary = sequence(48);

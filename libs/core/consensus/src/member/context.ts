@@ -20,7 +20,7 @@ import {
   type View,
   type Digest,
 } from '@concordat/protocol';
-import type { BatchSize } from '../batch-share';
+import type { BatchSize } from '../batch-selection';
 import { type Ledger, isExecuted } from '../ledger';
 import type { Pool } from '../pool';
 import { Certifier, spoiledShare, type CertifiableVote } from './certifier';
