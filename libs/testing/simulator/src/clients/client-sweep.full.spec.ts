@@ -41,7 +41,7 @@ describe('simulations in which parties admit clients with roles and quotas', () 
   it(
     'let one operator free a client only after the operators have begun, while other workloads run',
     () => {
-      const { report, mixed } = runSchedule(3, { ...ALL, applications: false, engine: 'pbft', clientFocus: 'freeing' });
+      const { report, mixed } = runSchedule(9, { ...ALL, applications: false, engine: 'pbft', clientFocus: 'freeing' });
       expect(report).toBe('');
       expect(mixed).toEqual(expect.arrayContaining(['lone_free_refused', 'lone_free_continued']));
     },
