@@ -52,7 +52,8 @@ export class TrafficCounts {
 export class FailedViews {
   private before = 0;
   private since = 0;
-  private hasLeftUnplanned = false;
+  /** The view that this member has abandoned for another reason than its term's end, unless it succeeded anyway. */
+  private leftView: View | undefined;
 
   /** `base` is the last sequence of the previous epoch. */
   constructor(
@@ -75,17 +76,18 @@ export class FailedViews {
     if (sequence <= this.base) return;
     this.before = this.hasLongTerms ? this.total : Math.max(this.before, view - (sequence - this.base));
     this.since = 0;
+    if (view >= (this.leftView ?? Infinity)) this.leftView = undefined;
   }
 
   /** Records that this member abandoned a view, other than at the end of a term. */
-  onLeftUnplanned(): void {
-    this.hasLeftUnplanned = true;
+  onLeftUnplanned(view: View): void {
+    this.leftView = view;
   }
 
   /** Records that a quorum abandoned a view. */
   onFailed(): void {
-    if (this.hasLeftUnplanned || !this.hasLongTerms) this.since += 1;
-    this.hasLeftUnplanned = false;
+    if (this.leftView !== undefined || !this.hasLongTerms) this.since += 1;
+    this.leftView = undefined;
   }
 }
 

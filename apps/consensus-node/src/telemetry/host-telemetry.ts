@@ -85,7 +85,7 @@ export class HostTelemetry {
           return;
         }
         metrics.viewChanges.inc();
-        this.failedViews.onLeftUnplanned();
+        this.failedViews.onLeftUnplanned(view);
         leftLog.line(fields);
       },
       overflowed(lane) {

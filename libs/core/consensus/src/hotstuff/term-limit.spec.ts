@@ -57,12 +57,23 @@ describe('a HotStuff term', () => {
     expect(limit.leftMs).toBe(5_000 - 720);
   });
 
+  it.each([
+    [1, false],
+    [300, true],
+    [OWN_TERM + 300, true],
+  ])('may end as planned at once for a member that starts in view %d: %s', (firstView, isPlanned) => {
+    const { limit, pass } = memberIn(firstView);
+    pass(100, 'A', 8);
+    expect(limit.isEndPlanned).toBe(isPlanned);
+  });
+
   it('does not include the time of the previous term', () => {
     const { limit, enter, pass } = memberIn(0);
     pass(300, 'A');
     pass(300);
     pass(4_000, 'B');
     expect(limit.isEndPlanned).toBe(true);
+    enter(OWN_TERM);
     enter(OWN_TERM + 4);
     expect([limit.leftMs, limit.isEndPlanned]).toEqual([5_000, false]);
   });

@@ -19,6 +19,8 @@ export class TermLimit {
   /** When the term began, or this member last started or stopped waiting. Undefined until it first waits. */
   private changedAt: number | undefined;
   private isWaiting = false;
+  /** True if this member began to measure the term after its first views, as after a restart. */
+  private hasMissedStart = false;
   /** The oldest waiting envelope and this member's own oldest one, and since when each has been that in this term. */
   private watched = new Map<Digest, { readonly view: View; readonly at: number }>();
 
@@ -29,14 +31,17 @@ export class TermLimit {
    * own term first, and no block is wasted.
    */
   get leftMs(): number {
-    const { committee, leader, self, timeouts, view } = this.context;
-    if (view % committee.viewsPerTerm < VIEWS_MIN) return Infinity;
+    const { leader, self, timeouts } = this.context;
+    if (this.isInFirstViews) return Infinity;
     return timeouts.termMs + (leader === self ? 0 : timeouts.viewMs) - this.elapsedMs;
   }
 
-  /** Members begin a term at slightly different times, so its end is planned from the middle of the term. */
+  /**
+   * Members begin a term at slightly different times, so its end is planned from the middle of the term. A member that
+   * has missed the start does not know the middle.
+   */
   get isEndPlanned(): boolean {
-    return this.elapsedMs >= this.context.timeouts.termMs / 2;
+    return this.hasMissedStart || this.elapsedMs >= this.context.timeouts.termMs / 2;
   }
 
   /**
@@ -59,6 +64,7 @@ export class TermLimit {
   update(isWaiting: boolean): void {
     const { at } = this.context;
     if (isWaiting !== this.isWaiting) {
+      if (this.changedAt === undefined) this.hasMissedStart = !this.isInFirstViews;
       this.usedMs = this.elapsedMs;
       this.changedAt = at;
       this.isWaiting = isWaiting;
@@ -70,8 +76,14 @@ export class TermLimit {
     if (committee.termOf(view) === this.term) return;
     this.term = committee.termOf(view);
     this.usedMs = 0;
+    this.hasMissedStart = !this.isInFirstViews;
     if (this.changedAt !== undefined) this.changedAt = at;
     this.watched.clear();
+  }
+
+  private get isInFirstViews(): boolean {
+    const { committee, view } = this.context;
+    return view % committee.viewsPerTerm < VIEWS_MIN;
   }
 
   /**
