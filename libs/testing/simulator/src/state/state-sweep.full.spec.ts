@@ -4,7 +4,7 @@ import { runSweep } from '../schedules/sweep';
 
 const SEEDS = 8;
 /** Few schedules give the lock to another client before a paused holder writes again. */
-const STALE_WRITE_SEED = { pbft: 2, hotstuff: 6 };
+const STALE_WRITE_SEED = { pbft: 2, hotstuff: 37 };
 
 describe.each(['pbft', 'hotstuff'] as const)('simulations of keys, leases and locks with %s', (engine) => {
   it('violate no invariant, and cover held locks and expired leases', () => {
