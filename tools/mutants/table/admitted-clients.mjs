@@ -153,6 +153,9 @@ export const ADMITTED_CLIENTS = [
   ...killedBy(ISOLATION, "leaves a part for each party after another party's clients have used it up", {
     'no-guaranteed-work': [`${STATE}/work-limit`, 'guaranteed.refusal(request) && ', ''],
   }),
+  ...killedBy(`${STATE}/work-limit`, "Each party has a guaranteed part of a batch's steps.", {
+    'no-guaranteed-steps': [`${STATE}/work-limit`, 'steps / parts', '0'],
+  }),
   ...killedBy(ISOLATION, 'cannot be used up by keys that nobody admitted', {
     'pool-work-per-key': [ACCESS, 'isOperator ? id : POOL', 'id'],
   }),

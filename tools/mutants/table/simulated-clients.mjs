@@ -204,13 +204,6 @@ const OWN = [
     STEPS,
   ],
   [
-    'no-guaranteed-steps',
-    "Each party has a guaranteed part of a batch's steps.",
-    ['shared-state/work-limit', 'steps / parts', '0'],
-    'client-work',
-    STEPS,
-  ],
-  [
     'successor-forgets-clients',
     'A successor keeps the client records.',
     [SUCCESSOR, "  'client',", ''],

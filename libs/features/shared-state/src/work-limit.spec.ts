@@ -1,5 +1,6 @@
 import { answerBytes, BOUNDS, isFailure, type Result, type StateRequest } from './index';
 import { Bench } from './testing/bench';
+import { BatchLimits } from './work-limit';
 
 const GET = { op: 'get', key: 'large' } as const;
 const PUT = { op: 'put', key: 'small', value: '' } as const;
@@ -69,6 +70,21 @@ describe('the processing quota for a consensus batch', () => {
     expect(results.findIndex(isPutOff)).toBe(64);
     expect(bench.batch('bob', [PUT, GET]).map(isPutOff)).toEqual([false, true]);
     expect(bench.batch('bob', [GET]).map(isPutOff)).toEqual([false]);
+  });
+
+  it('keeps a part of its steps for a party after another party has used them up', () => {
+    const limits = new BatchLimits();
+    const limitersOf = (holder: string) => limits.of(GET, { account: `${holder}/agent`, holder, parties: 4 });
+    const spend = (holder: string, steps: number) => {
+      for (const limiter of limitersOf(holder)) limiter.spend(GET, { bytes: 0, steps });
+    };
+    const isRefused = (holder: string) => limitersOf(holder).some((limiter) => limiter.refusal(GET) !== undefined);
+
+    spend('first', BOUNDS.batchSteps + 1);
+    spend('second', BOUNDS.batchSteps / 5);
+    expect([isRefused('first'), isRefused('second')]).toEqual([true, false]);
+    spend('second', 1);
+    expect(isRefused('second')).toBe(true);
   });
 });
 
