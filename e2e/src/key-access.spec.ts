@@ -134,7 +134,8 @@ describe('a client that proves its key', () => {
   it('loses its streams at all members and its lock when it is revoked', async () => {
     const { keyFile, id } = await admitted('leaving');
     const agent = await clientOf({ keyFile });
-    const lock = await agent.state.lock('revoked', { ttlMs: 4_000 });
+    // A renewal must be refused before the lease expires, also on a machine that pauses for a few seconds.
+    const lock = await agent.state.lock('revoked', { ttlMs: 9_000 });
     const ends = [endOf(agent.state.watch('none/')), endOf(agent.watch())];
     for (const member of members) {
       const events = (await clientOf({ keyFile, members: [member] })).events(['decided']);
@@ -145,6 +146,7 @@ describe('a client that proves its key', () => {
     await admin.state.lock('busy');
     const waiting = agent.state.lock('busy').catch(String);
     await until('the agent waits', async () => JSON.stringify(await admin.state.holders('busy')).includes(id));
+    expect(lock.signal.reason).toBeUndefined();
     await admin.clients.revoke(id);
     for (const end of ends) expect(await end).toMatchObject({ code: 'ACCESS_ENDED' });
     expect(await waiting).toMatch(/node-1\/leaving was revoked/);
