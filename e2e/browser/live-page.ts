@@ -34,6 +34,10 @@ export const waitForHeadline = (page: Page, headline: string): Promise<void> =>
 export const press = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();
 
+/** Follows a link in the page's navigation. */
+export const openView = (page: Page, name: string): Promise<void> =>
+  page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name, exact: true }).click();
+
 /** Audits the page with axe-core. */
 export async function expectAccessible(page: Page): Promise<void> {
   await page.evaluate(AXE);

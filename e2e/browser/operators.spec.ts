@@ -6,7 +6,7 @@ import { concordat } from '../src/testing/command-line';
 import { LocalUp } from '../src/testing/local-up';
 import { PENDING, untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
-import { expectAccessible, PICTURES } from './live-page';
+import { expectAccessible, openView, PICTURES } from './live-page';
 
 const put = (key: string, value: string): OperatorChange => ({ kind: 'state', request: { op: 'put', key, value } });
 
@@ -32,7 +32,7 @@ describe('the Operators view of the web dashboard', () => {
   it('shows an admin change that awaits approvals in full, as escaped text, until the change is applied', async () => {
     const opener = new PageOpener(browser);
     const page = await opener.open(up.urlOf('node-0'));
-    await page.getByRole('button', { name: 'Operators' }).click();
+    await openView(page, 'Operators');
     await page.getByText('A change needs the approval of 2 of the 3 operators.').waitFor();
     const names = page.getByRole('region', { name: 'Operators' }).getByRole('heading', { level: 3 });
     expect(await names.allInnerTexts()).toEqual(['operator-1', 'operator-2', 'operator-3']);

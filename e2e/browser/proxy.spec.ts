@@ -11,7 +11,7 @@ import { concordat } from '../src/testing/command-line';
 import { freePort } from '../src/testing/free-port';
 import { ROOT, Swarm } from '../src/testing/swarm';
 import { PageOpener, startBrowser } from './browser';
-import { PICTURES, press, SLOW_HEARTBEATS, waitForRound } from './live-page';
+import { openView, PICTURES, press, SLOW_HEARTBEATS, waitForRound } from './live-page';
 import { startNginx } from './nginx';
 
 /** Chromium maps this name to 127.0.0.1. A local name would pass the members' Host check without HTTP_NAMES. */
@@ -112,7 +112,7 @@ describe('the web dashboard behind the nginx example of the docs', () => {
     const options = { servers: swarm.member(0).url, genesis: genesisToJson(swarm.genesis), token: TOKEN };
     const client = await connect({ ...options, privateKey: swarm.operator.privateKey });
     try {
-      await press(page, 'Tickets');
+      await openView(page, 'Tickets');
       await press(page, 'Create a key');
       const id = await page.getByRole('region', { name: 'Your key' }).locator('pre').innerText();
       await client.tickets.setPolicy({

@@ -9,7 +9,7 @@ import type { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { DRAWN_IN_ORDER, drawnOrder } from './drawn-order';
-import { decideAt, expectAccessible, PICTURES, press, startStableSwarm } from './live-page';
+import { decideAt, expectAccessible, openView, PICTURES, press, startStableSwarm } from './live-page';
 
 describe('the ticket view of the web dashboard', () => {
   let up: LocalUp;
@@ -229,7 +229,7 @@ describe('the ticket view of the web dashboard', () => {
     await expectSignedOrder(5);
     const readable = [1, 0, 2, 3, 4, 5, 8, 7, 6];
     expect(await page.evaluate(drawnOrder(payee))).toEqual([readable, readable]);
-    await press(page, 'Shared state');
+    await openView(page, 'Shared state');
     await page.getByRole('rowheader', { name: '9000' }).waitFor();
     await expectSignedOrder(2);
     await page.goto(servers);

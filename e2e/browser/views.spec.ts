@@ -1,9 +1,19 @@
 import { GUARD_ROLES } from '@concordat/guards';
+import { until } from '@concordat/until';
 import { type Browser } from 'playwright-core';
 import type { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
-import { decideAt, expectAccessible, press, startStableSwarm, waitForHeadline, waitForRound } from './live-page';
+import {
+  decideAt,
+  expectAccessible,
+  openView,
+  press,
+  startStableSwarm,
+  waitForHeadline,
+  waitForRound,
+} from './live-page';
+import { auditScreens } from './screens';
 
 describe('the web dashboard', () => {
   let up: LocalUp;
@@ -35,6 +45,26 @@ describe('the web dashboard', () => {
     const page = await pageOpener.open(up.urlOf('node-1'), { colorScheme });
     await waitForHeadline(page, 'All four members agree');
     await expectAccessible(page);
+    await page.close();
+  });
+
+  it('gives each view an address, a title and a place in the history, without loading the page again', async () => {
+    const url = up.urlOf('node-1');
+    const page = await pageOpener.open(`${url}/#ticket=77`);
+    await page.getByText('The ticket cannot be read').waitFor();
+    expect(page.url()).toBe(`${url}/?view=tickets&ticket=77`);
+    await page.evaluate('window.isSameDocument = true');
+    await openView(page, 'Shared state');
+    await page.getByRole('region', { name: 'Usage' }).waitFor();
+    await until('the title', async () => (await page.title()).startsWith('Shared state · '));
+    await auditScreens(page, 'state-empty');
+    await openView(page, 'Overview');
+    await page.waitForURL(`${url}/`);
+    await page.goBack();
+    await page.getByRole('region', { name: 'Usage' }).waitFor();
+    await page.goBack();
+    await page.getByText('The ticket cannot be read').waitFor();
+    expect(await page.evaluate('window.isSameDocument')).toBe(true);
     await page.close();
   });
 
@@ -83,7 +113,7 @@ describe('the web dashboard', () => {
       return (await fetch(`${up.urlOf('node-3')}/api/v1/state/${verb}`, request)).json() as Promise<{ lease: number }>;
     };
     const page = await pageOpener.open(up.urlOf('orchestrator'), { width: 360 });
-    await press(page, 'Shared state');
+    await openView(page, 'Shared state');
     await page.getByText('concordat state put').waitFor();
     const hostile = `<img src=x onerror=alert(1)>\u202e${'W'.repeat(400)}`;
     await write('put', { key: hostile, value: hostile.repeat(100) });

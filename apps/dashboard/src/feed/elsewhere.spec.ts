@@ -1,5 +1,4 @@
 import { moveTo, takeCarried } from './elsewhere';
-import { linkedTicket } from './views';
 
 const sample = { at: 1, rate: 2, latencyMs: null, givenUp: 0 };
 const hash = (carried: unknown): string => `#carry=${encodeURIComponent(JSON.stringify(carried))}`;
@@ -10,11 +9,12 @@ describe('dashboard state passed in the URL on failover to another server', () =
     expect(takeCarried(hash(carried))).toEqual({ ...carried, history: { samples: [sample] } });
   });
 
-  it('includes the ticket that the user is viewing', () => {
-    const address = { search: '', hash: '#ticket=7', replace: (url: string) => (address.hash = new URL(url).hash) };
-    Object.assign(globalThis, { location: address });
+  it('includes the place that the user is viewing', () => {
+    const search = '?view=tickets&ticket=7';
+    let moved = new URL('http://first.test');
+    Object.assign(globalThis, { location: { search, replace: (url: string) => (moved = new URL(url)) } });
     moveTo('http://other.test', { from: 'node-0', theme: 'dark', history: { samples: [] } });
-    expect([linkedTicket(), takeCarried(address.hash)?.from]).toEqual([7, 'node-0']);
+    expect([moved.search, takeCarried(moved.hash)?.from]).toEqual([search, 'node-0']);
   });
 
   it('drops invalid values and limits the number of chart samples', () => {

@@ -1,5 +1,4 @@
 import { type History, SAMPLES_MAX } from '../model/history';
-import { ticketFragment } from './views';
 
 const PROBE_TIMEOUT_MS = 1_000;
 const CARRY = '#carry=';
@@ -36,9 +35,7 @@ export async function findServer(urls: readonly string[]): Promise<string | unde
 
 /** Navigates to the live page of another server. */
 export function moveTo(url: string, carried: Carried): void {
-  location.replace(
-    `${url}/${location.search}${CARRY}${encodeURIComponent(JSON.stringify(carried))}${ticketFragment('&')}`,
-  );
+  location.replace(`${url}/${location.search}${CARRY}${encodeURIComponent(JSON.stringify(carried))}`);
 }
 
 const isNumber = (value: unknown): boolean => typeof value === 'number' && Number.isFinite(value);

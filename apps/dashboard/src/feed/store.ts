@@ -8,7 +8,6 @@ import { findServer, moveTo, takeCarried } from './elsewhere';
 import { LiveStream } from './live-stream';
 import { ask, Refused } from './requests';
 import { currentTheme, setTheme } from './theme';
-import { ticketFragment } from './views';
 
 /** All state that the live page renders. */
 export interface PageState {
@@ -47,7 +46,6 @@ export class Store {
 
   constructor(private readonly draw: (state: PageState) => void) {
     const carried = takeCarried(location.hash);
-    if (location.hash !== '') history.replaceState(null, '', location.pathname + location.search + ticketFragment('#'));
     if (carried?.theme !== undefined) setTheme(carried.theme);
     this.state = {
       connection: 'connecting',

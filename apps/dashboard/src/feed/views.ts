@@ -1,31 +1,30 @@
-/** The views of the live page. */
+import { visible } from '../model/state-text';
+
+/** The views of the live page. `item` is the parameter that opens one item of the view. */
 export const VIEWS = [
   { name: 'swarm', title: 'Overview' },
   { name: 'state', title: 'Shared state' },
-  { name: 'tickets', title: 'Tickets' },
+  { name: 'tickets', title: 'Tickets', item: 'ticket' },
   { name: 'operators', title: 'Operators' },
 ] as const;
-/** One of VIEWS. */
+/** The name of one of VIEWS. */
 export type View = (typeof VIEWS)[number]['name'];
 
-/** Returns the id in a ticket's link, which ends with `#ticket=7`. */
-export function linkedTicket(): number | undefined {
-  const [, id] = /[#&]ticket=(\d{1,16})$/.exec(location.hash) ?? [];
-  return id === undefined ? undefined : Number(id);
+const entryOf = (place: URLSearchParams): (typeof VIEWS)[number] =>
+  VIEWS.find(({ name }) => name === place.get('view')) ?? VIEWS[0];
+
+/** Returns the view of a place. The default is the overview. */
+export const viewOf = (place: URLSearchParams): View => entryOf(place).name;
+
+/** Returns a parameter that is a whole number, or undefined if it is missing or anything else. */
+export function numberIn(place: URLSearchParams, name: string): number | undefined {
+  const text = place.get(name) ?? '';
+  return /^\d{1,16}$/.test(text) ? Number(text) : undefined;
 }
 
-/** Returns the part of the URL's fragment that names a ticket, after `separator`, or an empty string. */
-export function ticketFragment(separator: '#' | '&'): string {
-  const id = linkedTicket();
-  return id === undefined ? '' : `${separator}ticket=${id}`;
+/** Returns the title of the browser's tab, with the most specific part first. */
+export function titleOf(place: URLSearchParams, swarm: string | undefined): string {
+  const entry = entryOf(place);
+  const item = 'item' in entry ? place.get(entry.item) : null;
+  return [item && visible(item), entry.title, swarm, 'Concordat'].filter(Boolean).join(' · ');
 }
-
-/** Returns the view that the URL selects. */
-export const currentView = (): View =>
-  linkedTicket() !== undefined
-    ? 'tickets'
-    : (VIEWS.find(({ name }) => name === new URLSearchParams(location.search).get('view'))?.name ?? 'swarm');
-
-/** Writes the view into the URL, so that it survives links, reloads and a move to another server. */
-export const keepView = (view: View): void =>
-  history.replaceState(null, '', view === 'swarm' ? location.pathname : `?view=${view}`);

@@ -2,17 +2,17 @@ import { useState } from 'preact/hooks';
 import { isDark, setTheme } from '../feed/theme';
 import type { PageState } from '../feed/store';
 import { type View, VIEWS } from '../feed/views';
+import { Link } from './link';
 
 const CONNECTIONS = { connecting: 'connecting', connected: 'live', lost: 'not connected', locked: 'locked' };
 
 interface HeaderProps {
   readonly state: PageState;
   readonly view: View;
-  readonly onView: (view: View) => void;
 }
 
 /** The page header: the swarm's name, the views, and the state of the connection. */
-export function Header({ state: { answer, connection, movedFrom }, view, onView }: HeaderProps) {
+export function Header({ state: { answer, connection, movedFrom }, view }: HeaderProps) {
   const [dark, setDark] = useState(isDark());
   const choose = (): void => {
     setTheme(dark ? 'light' : 'dark');
@@ -29,18 +29,6 @@ export function Header({ state: { answer, connection, movedFrom }, view, onView 
           swarm <strong>{answer.status.swarm}</strong>
         </span>
       )}
-      <nav aria-label="Views">
-        {VIEWS.map(({ name, title }) => (
-          <button
-            key={name}
-            type="button"
-            aria-current={name === view ? 'page' : undefined}
-            onClick={() => onView(name)}
-          >
-            {title}
-          </button>
-        ))}
-      </nav>
       <span class={`connection ${connection}`}>
         {CONNECTIONS[connection]}
         {answer !== undefined && `, from ${answer.served_by}`}
@@ -49,6 +37,13 @@ export function Header({ state: { answer, connection, movedFrom }, view, onView 
       <button type="button" class="theme" onClick={choose}>
         {dark ? 'Light' : 'Dark'}
       </button>
+      <nav aria-label="Views">
+        {VIEWS.map(({ name, title }) => (
+          <Link key={name} to={name === 'swarm' ? {} : { view: name }} isCurrent={name === view}>
+            {title}
+          </Link>
+        ))}
+      </nav>
     </header>
   );
 }

@@ -4,6 +4,7 @@ import { usePolled } from '../feed/use-polled';
 import type { AskedTicket } from '../model/answers';
 import { visible } from '../model/state-text';
 import { mayVote, stateTitle } from '../model/ticket-text';
+import { Link } from './link';
 import { OwnKeyCard, useOwnKey } from './own-key';
 import { AskedItem, DecidedItem } from './ticket-lists';
 import { Voting } from './voting';
@@ -26,7 +27,7 @@ export function LinkedTicket({ id, now }: { readonly id: number; readonly now: n
   return (
     <>
       <p>
-        <a href="?view=tickets">All waiting tickets</a>
+        <Link to={{ view: 'tickets' }}>All waiting tickets</Link>
       </p>
       {refusal !== undefined && (
         <p class="refusal" role="alert">

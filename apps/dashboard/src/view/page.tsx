@@ -1,7 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { PageState } from '../feed/store';
 import { ask } from '../feed/requests';
-import { currentView, keepView, linkedTicket, type View } from '../feed/views';
+import { usePlace } from '../feed/use-place';
+import { numberIn, titleOf, viewOf } from '../feed/views';
 import type { PageAnswer, SwarmStatus } from '../model/answers';
 import { faultMargin } from '../model/fault-margin';
 import { latestLatency, recentRate } from '../model/history';
@@ -136,23 +137,16 @@ function Swarm({ state }: { readonly state: PageState }) {
 
 /** The root component of the live page. */
 export function Page({ state }: { readonly state: PageState }) {
-  const [view, setView] = useState(currentView);
-  const [linked, setLinked] = useState(linkedTicket);
-  const readAddress = (): void => {
-    setView(currentView());
-    setLinked(linkedTicket());
-  };
+  const place = usePlace();
+  const view = viewOf(place);
+  const linked = numberIn(place, 'ticket');
+  const title = titleOf(place, state.answer?.status?.swarm);
   useEffect(() => {
-    addEventListener('popstate', readAddress);
-    return () => removeEventListener('popstate', readAddress);
-  }, []);
-  const show = (wanted: View): void => {
-    keepView(wanted);
-    readAddress();
-  };
+    document.title = title;
+  }, [title]);
   return (
     <>
-      <Header state={state} view={view} onView={show} />
+      <Header state={state} view={view} />
       <main class={state.connection}>
         {view === 'swarm' ? (
           <Swarm state={state} />
@@ -163,7 +157,9 @@ export function Page({ state }: { readonly state: PageState }) {
               <>
                 {view === 'state' && <SharedState />}
                 {view === 'tickets' && linked === undefined && <Tickets now={state.now} />}
-                {linked !== undefined && <LinkedTicket key={linked} id={linked} now={state.now} />}
+                {view === 'tickets' && linked !== undefined && (
+                  <LinkedTicket key={linked} id={linked} now={state.now} />
+                )}
                 {view === 'operators' && <Operators now={state.now} />}
               </>
             )}

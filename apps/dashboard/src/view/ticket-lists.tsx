@@ -5,6 +5,7 @@ import { visible } from '../model/state-text';
 import { awaitedText, costText, leftText, mayVote, partyText, ruleText } from '../model/ticket-text';
 import { agoText } from '../model/format';
 import { ActionFacts, PurposeFacts, useAction } from './action-facts';
+import { Link } from './link';
 import { Fact, Readable, Whole } from './parts';
 
 interface ItemProps<T> {
@@ -19,7 +20,7 @@ interface ItemProps<T> {
 
 const Title = ({ id }: { readonly id: number }) => (
   <h3>
-    <a href={`#ticket=${id}`}>Ticket {id}</a>
+    <Link to={{ view: 'tickets', ticket: `${id}` }}>Ticket {id}</Link>
   </h3>
 );
 
