@@ -57,6 +57,7 @@ ProtocolFeature = Literal[
     "delegated_proposals",
     "idle_state_digests",
     "long_terms",
+    "ticket_times",
 ]
 FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "fast_path": 2,
@@ -109,6 +110,7 @@ FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "delegated_proposals": 6,
     "idle_state_digests": 6,
     "long_terms": 6,
+    "ticket_times": 6,
 }
 # end of features
 

@@ -11,14 +11,16 @@ OPEN_STATES: tuple[str, ...] = get_args(OpenState)
 TICKET_STATES: tuple[str, ...] = get_args(TicketState)
 
 
-class _SigningKey(TypedDict, total=False):
+class _OptionalVoteFields(TypedDict, total=False):
     key: str
+    at: int
 
 
-class Vote(_SigningKey):
+class Vote(_OptionalVoteFields):
     """One approver's vote on a ticket. `voter` is the approver's client id, and `name` is their name in the policy.
 
-    `key` is the client id of the key that signed the vote, present only if it differs from `voter`.
+    `key` is the client id of the key that signed the vote, present only if it differs from `voter`. `at` is the
+    time of the vote, from protocol 6 on.
     """
 
     voter: str
@@ -30,6 +32,7 @@ class Vote(_SigningKey):
 class _OptionalTicketFields(TypedDict, total=False):
     arguments_bytes: int
     settled_early: bool
+    ended_at: int
     cost_from: str
     partial: Literal["shrunk", "hidden"]
     party: str
@@ -43,7 +46,8 @@ class Ticket(_OptionalTicketFields):
     out of the log with a salt. It is also None above 16 KiB: `arguments_bytes` then has the size, and
     `tickets.arguments_of` returns the text. `result` is the digest of the result. `cost_from` is present if the
     members took `cost_max` from the arguments, and is the JSON pointer to it. `party` is present if the requester has
-    no key, and ownership ends at its party: it names the member that signed the request.
+    no key, and ownership ends at its party: it names the member that signed the request. `ended_at` is present
+    if the ticket ended in protocol 6 or later.
 
     A ticket with `partial` has `shrunk` to a record, or is `hidden` from a restricted client. It has only `id`,
     `state` and `kind`, and the `key`, `resource` and `digest` that the request presented, if they match. A `shrunk`

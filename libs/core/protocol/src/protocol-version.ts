@@ -116,6 +116,8 @@ export const FIRST_PROTOCOL = {
   idleStateDigests: 6,
   /** A HotStuff leader has a term of many views, and a timeout certificate ends the term (Spec §4.6, §5). */
   longTerms: 6,
+  /** A ticket has the time of each vote, and of its end (Spec §15.4). */
+  ticketTimes: 6,
 } as const;
 
 /** The name of a feature that older protocols lack. */

@@ -52,7 +52,7 @@ describe('the forecast of a quota', () => {
 
   it("ends with the party's share, and is reported for that party alone", () => {
     const { bench, liveDay, forecast } = agentWith(1_000_000);
-    bench.run('operator', { op: 'set_share', party: 'n0', bytes: 3000 });
+    bench.run('operator', { op: 'set_share', party: 'n0', bytes: 3200 });
     liveDay();
     expect(forecast()?.days_left).toBe(2);
     const shares = bench.state.clients.quotas(undefined, bench.time);

@@ -1,4 +1,4 @@
-import { fromBase64Url } from '@concordat/protocol';
+import { fromBase64Url, supports } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import { accountOf, type Quotas } from '../clients/quotas';
 import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from '../expiry';
@@ -153,7 +153,13 @@ export class Lifecycle {
     const late = tooLate(ticket, ticket.expires_at, time);
     if (late !== undefined) return late;
     const hasKey = caller.id !== voter;
-    const vote = { voter, name, approve, reason: keptReason(policy, reason, hasKey) };
+    const vote = {
+      voter,
+      name,
+      approve,
+      reason: keptReason(policy, reason, hasKey),
+      ...(this.hasTimes && { at: time }),
+    };
     const votes = [...ticket.votes, hasKey ? { ...vote, key: caller.id } : vote];
     return this.count({ ...ticket, votes, waiting_for: ticket.waiting_for.filter((id) => id !== voter) }, time);
   }
@@ -247,6 +253,10 @@ export class Lifecycle {
     else if (ticket.state === 'started')
       this.move(ticket, { state: 'unsure', reason: 'its executor has not reported in time' }, time);
     else this.move(ticket, { state: 'lapsed' }, time);
+  }
+
+  private get hasTimes(): boolean {
+    return supports(this.parts.committee.table, 'ticketTimes');
   }
 
   private take(transition: Transition | Failure, time: number): Step {
@@ -355,7 +365,8 @@ export class Lifecycle {
     const policy = policies.recordedIn(from);
     if (isFinal(change.state) && RESERVING.includes(from.state)) budgets.release(from, change.cost ?? 0, time);
     const earliest = Math.max(time + policy.keep_ms, keyHeldUntil(from));
-    const changed = { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change };
+    const end = isFinal(change.state) && this.hasTimes && { ended_at: time };
+    const changed = { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change, ...end };
     const keepUntil = this.parts.retention?.dueTime(changed, earliest) ?? earliest;
     const ticket = registry.write(changed, keepUntil);
     if (isFinal(ticket.state)) {

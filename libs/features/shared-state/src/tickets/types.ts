@@ -215,6 +215,8 @@ export interface TicketVote {
    * its approvers. A longer reason is truncated and ends with `…`.
    */
   readonly reason: string;
+  /** The log time of the vote, in milliseconds since 1970. Absent if the vote was cast before protocol 6. */
+  readonly at?: number;
 }
 
 /** A single-use approval for one action, from the request to the recorded outcome. */
@@ -300,6 +302,8 @@ export interface Ticket {
    * timeout.
    */
   readonly ended_by: string | null;
+  /** The log time at which the ticket ended, in milliseconds since 1970. Absent if it is open, or ended before protocol 6. */
+  readonly ended_at?: number;
   /** The reason why the ticket is refused, revoked or unsure, or the reason reported with its outcome. May be empty. */
   readonly reason: string;
 }

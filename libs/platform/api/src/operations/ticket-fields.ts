@@ -57,6 +57,7 @@ export const ticket = named(
         name: text,
         approve: yesNo,
         reason: text,
+        at: time('When the vote was cast, from protocol 6 on. Since 0.6.0.').exactOptional(),
       }),
     ),
     waiting_for: texts.describe('The approvers whose votes are still awaited.'),
@@ -75,6 +76,7 @@ export const ticket = named(
     ended_by: text
       .nullable()
       .describe('The client that ended the ticket. Null if votes, the budget or a timeout ended it.'),
+    ended_at: time('When the ticket ended, from protocol 6 on. Since 0.6.0.').exactOptional(),
     reason: text,
   }),
 );
