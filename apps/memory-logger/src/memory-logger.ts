@@ -393,6 +393,8 @@ export class MemoryLogger implements LoggerPort {
   }
 
   private async check(): Promise<boolean> {
+    // A search would otherwise have to read all entries since the previous search.
+    await this.files.index.update();
     const damage = await this.files.check();
     if (damage === undefined) return false;
     this.found = damage.message;

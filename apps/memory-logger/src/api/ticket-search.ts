@@ -1,14 +1,13 @@
 import {
   isSelected,
-  type KeptEntry,
   type LogEntry,
   mayBeSelected,
-  TICKET_SOURCE,
   ticketNoteIn,
   type TicketQuery,
+  ticketTermsFilter,
 } from '@concordat/audit-log';
 import { toHex } from '@concordat/protocol';
-import { type AuditLogFiles } from '@concordat/storage';
+import { type AuditLogFiles, type StoredEntry } from '@concordat/storage';
 
 /** The selected entries before `next`, each with its inclusion proof. */
 export interface SearchResult {
@@ -16,30 +15,25 @@ export interface SearchResult {
   readonly next: number;
 }
 
-/** An entry of the archive, or of the files. */
-type Stored = KeptEntry | Pick<KeptEntry, 'index' | 'entry'>;
-
 /** A search ends after the entry with which it has read or found this many characters. */
 const LENGTH_MAX = { read: 16 << 20, found: 1 << 20 };
 
-async function* candidates(
+const candidates = (
   files: AuditLogFiles,
   query: TicketQuery,
   from: number,
   size: number,
-): AsyncGenerator<Stored> {
-  const pruned = files.chain.tree.base.size;
-  yield* files.archive.select((summary) => summary.index < pruned && mayBeSelected(summary, query), from);
-  for (let index = Math.max(from, pruned); index < size;) {
-    const texts = await files.read(index, size - index);
-    if (texts.length === 0) throw new RangeError(`entry ${index}`);
-    for (const entry of texts) yield { index: index++, entry };
-  }
-}
+): AsyncGenerator<StoredEntry> => {
+  const mayHaveTerms = ticketTermsFilter(query);
+  return files.index.select((summary) => mayBeSelected(summary, query) && mayHaveTerms(summary), {
+    from,
+    before: size,
+  });
+};
 
 /** Returns those entries with a ticket's large arguments that the log still has. */
-async function argumentsBefore(files: AuditLogFiles, { index: end, event }: LogEntry): Promise<Stored[]> {
-  const parts: Stored[] = [];
+async function argumentsBefore(files: AuditLogFiles, { index: end, event }: LogEntry): Promise<StoredEntry[]> {
+  const parts: StoredEntry[] = [];
   for (let index = end - (ticketNoteIn(event)?.parts ?? 0); index < end; index++) {
     const [entry] = await files.read(index, 1);
     const stored = entry === undefined ? (await files.archive.kept(index, 1))[0] : { index, entry };
@@ -49,13 +43,12 @@ async function argumentsBefore(files: AuditLogFiles, { index: end, event }: LogE
 }
 
 async function search(files: AuditLogFiles, query: TicketQuery, from: number, size: number): Promise<SearchResult> {
-  const found: Stored[] = [];
+  const found: StoredEntry[] = [];
   const length = { read: 0, found: 0 };
   let next = size;
   for await (const stored of candidates(files, query, from, size)) {
-    // A substring search is cheaper than parsing every entry.
-    const entry = stored.entry.includes(`"speaker":"${TICKET_SOURCE}"`) && (JSON.parse(stored.entry) as LogEntry);
-    const selected = entry && isSelected(entry, query) ? [...(await argumentsBefore(files, entry)), stored] : [];
+    const entry = JSON.parse(stored.entry) as LogEntry;
+    const selected = isSelected(entry, query) ? [...(await argumentsBefore(files, entry)), stored] : [];
     found.push(...selected);
     for (const each of selected) length.found += each.entry.length;
     length.read += stored.entry.length;
@@ -75,15 +68,9 @@ async function search(files: AuditLogFiles, query: TicketQuery, from: number, si
  * Searches a bounded part of the log's first `size` entries, from index `from` on. Rejects with a RangeError if the log
  * no longer has a root for that size, or with a StorageFailure.
  */
-export async function searchTickets(
+export const searchTickets = (
   files: AuditLogFiles,
   query: TicketQuery,
   from: number,
   size: number,
-): Promise<SearchResult> {
-  const { receipts } = files.archive;
-  const searching = search(files, query, from, size);
-  await Promise.allSettled([searching]);
-  // A concurrent pruning moves entries to the archive, and may delete receipts that the proofs need.
-  return receipts === files.archive.receipts ? searching : searchTickets(files, query, from, size);
-}
+): Promise<SearchResult> => files.index.withoutPruning(() => search(files, query, from, size));

@@ -79,7 +79,9 @@ export class StreamCopy {
     const { files } = this.options;
     const pruned = files.chain.tree.base.size;
     if (this.next < pruned) {
-      const copied = files.archive.select(({ critical, entryClass }) => critical || entryClass === 'change', this.next);
+      const copied = files.archive.select(({ critical, entryClass }) => critical || entryClass === 'change', {
+        from: this.next,
+      });
       for await (const { index, entry } of copied) if (index < pruned) await this.publish(copies, entry, true);
       this.next = pruned;
     }

@@ -13,9 +13,12 @@ interface AnyEvent {
   readonly note?: unknown;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
-const contentOf = ({ note }: AnyEvent): Fields => fieldsOf(fieldsOf(fieldsOf(note)['value'])['content']);
+/** The fields of an unverified value. */
+export type Fields = Readonly<Record<string, unknown>>;
+/** Returns the fields of any value. Null and undefined have none. */
+export const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
+/** Returns the content of a guard's note. */
+export const contentOf = ({ note }: AnyEvent): Fields => fieldsOf(fieldsOf(fieldsOf(note)['value'])['content']);
 
 /** Returns an event's class. The class depends only on the content, so it also applies to logs of earlier releases. */
 export function classOf(event: AnyEvent): EntryClass {

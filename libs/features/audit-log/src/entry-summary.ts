@@ -1,6 +1,8 @@
 import type { LogEntry } from './entry';
 import { classOf, type EntryClass } from './entry-class';
-import { finishedTicketIn } from './finished-ticket';
+import { type EntryKind, termsOf } from './entry-terms';
+import { type FinishedTicket, finishedTicketIn } from './finished-ticket';
+import { termHash } from './term-hash';
 
 /**
  * What an entry means to an auditor: a finished ticket that is `voted` on or `unvoted`, its large `arguments`, the `loss`
@@ -14,15 +16,21 @@ export interface EntrySummary extends Pick<LogEntry, 'index' | 'at' | 'critical'
   readonly topic: Topic;
   /** The time of a finished ticket, or the latest time that a loss may affect. Otherwise 0. */
   readonly time: number;
+  readonly kind: EntryKind;
+  /** The id of the entry's ticket, or 0. */
+  readonly ticket: number;
+  /** The hash of the ticket's key, or 0. */
+  readonly key: number;
+  /** The hashes of the entry's members, persons and causes. Many entries have the same ones. */
+  readonly tags: readonly number[];
 }
 
-function topicOf(entry: LogEntry): readonly [Topic, number] {
+function topicOf(entry: LogEntry, finished: FinishedTicket | undefined): readonly [Topic, number] {
   const { about, party, before } = entry.event.kind === 'note' ? entry.event.note : ({} as Record<string, unknown>);
   if (about === 'gap' || about === 'change-gap' || about === 'restore') return ['loss', entry.at];
   if (about === 'deleted') return ['loss', Number(before) - 1];
   if (about === 'arguments') return ['arguments', 0];
   if (about === 'access' && party !== null) return ['party', 0];
-  const finished = about === 'ticket' ? finishedTicketIn(entry) : undefined;
   if (finished === undefined) return ['other', 0];
   const { approved_by: approvals, rejected_by: rejections } = finished.note;
   return [approvals.length + rejections.length > 0 ? 'voted' : 'unvoted', finished.time];
@@ -31,6 +39,15 @@ function topicOf(entry: LogEntry): readonly [Topic, number] {
 /** Summarizes an entry. The summary depends only on the content, so it also applies to logs of earlier releases. */
 export function summaryOf(entry: LogEntry): EntrySummary {
   const { index, at, critical, event } = entry;
-  const [topic, time] = topicOf(entry);
-  return { index, at, critical, entryClass: classOf(event), topic, time };
+  // Most entries are not about tickets, and this test is cheaper than the validation of a note.
+  const finished = event.kind === 'note' && event.note['about'] === 'ticket' ? finishedTicketIn(entry) : undefined;
+  const [topic, time] = topicOf(entry, finished);
+  const { kind, ticket, key: keyText, members, persons, causes } = termsOf(entry, finished);
+  const key = keyText === undefined ? 0 : termHash('key', keyText);
+  const tags = new Set([
+    ...members.map((member) => termHash('member', member)),
+    ...persons.map((person) => termHash('person', person)),
+    ...causes.map((cause) => termHash('cause', cause)),
+  ]);
+  return { index, at, critical, entryClass: classOf(event), topic, time, kind, ticket, key, tags: [...tags] };
 }

@@ -30,6 +30,8 @@ export { logName, parseLogName, RESTORES_MAX } from './log-name';
 export { lostHeadIn, restoreEvent, type RestoreGap, restoreGapIn, validateGaps } from './restore-gap';
 export { TICKET_SOURCE, ticketEvent, type TicketNote, ticketNoteIn } from './ticket-note';
 export { type EntrySummary, summaryOf, type Topic } from './entry-summary';
+export { ENTRY_KINDS, type EntryKind } from './entry-terms';
+export { type LogQuery, matchesQuery, SEARCHED_KINDS, summaryFilter, ticketTermsFilter } from './log-query';
 export { type FinishedTicket, finishedTicketIn } from './finished-ticket';
 export { signedTicketPage, type TicketPage } from './ticket-page';
 export { isSelected, mayBeSelected, type TicketQuery } from './ticket-query';

@@ -1,4 +1,5 @@
 import type { EntryClass, EntrySummary, Topic } from '@concordat/audit-log';
+import { findIn, type IndexRange, SharedTags } from './summary-list';
 
 /** The retention times and the size limit of an audit log. Times are in milliseconds since 1970. */
 export interface RetentionLimits {
@@ -51,6 +52,7 @@ export class ArchiveCatalog {
   /** In log order. */
   private items: CatalogItem[] = [];
   private total = 0;
+  private readonly tags = new SharedTags();
 
   get count(): number {
     return this.items.length;
@@ -63,7 +65,7 @@ export class ArchiveCatalog {
   /** Adds an entry, or updates its size. */
   set(item: CatalogItem): void {
     const at = this.positionOf(item.index);
-    const [replaced] = this.items.splice(at, Number(this.items[at]?.index === item.index), item);
+    const [replaced] = this.items.splice(at, Number(this.items[at]?.index === item.index), this.tags.share(item));
     this.total += item.bytes - (replaced?.bytes ?? 0);
   }
 
@@ -73,17 +75,11 @@ export class ArchiveCatalog {
     for (const { bytes } of deleted) this.total -= bytes;
   }
 
-  /** Returns the first matching entries from index `from` on, until they reach `bytesMax`. */
-  find(from: number, matches: (item: CatalogItem) => boolean, bytesMax: number): CatalogItem[] {
-    const found: CatalogItem[] = [];
-    for (let at = this.positionOf(from), bytes = 0; bytes < bytesMax; at++) {
-      const item = this.items[at];
-      if (item === undefined) break;
-      if (!matches(item)) continue;
-      found.push(item);
-      bytes += item.bytes;
-    }
-    return found;
+  /** Returns the first `limit` matching entries of a range, in the range's order. */
+  find(matches: (item: CatalogItem) => boolean, range: IndexRange, limit: number): CatalogItem[] {
+    const { from = 0, before = Infinity } = range;
+    const positions = { ...range, from: this.positionOf(from), before: this.positionOf(before) };
+    return findIn((at) => this.items[at], matches, positions, limit);
   }
 
   /** Returns the entries whose retention time has ended. */

@@ -27,6 +27,7 @@ import { listSegments, segmentName } from '../segment-names';
 import { hasExpired, type RetentionLimits } from './archive-catalog';
 import { type DeletionObserver, LogArchive } from './log-archive';
 import { verifyBookmark, encodeBookmark } from './log-bookmark';
+import { LogIndex } from './log-index';
 import { encodeLine } from './log-line';
 import { lineBytes, loadSegment, LogDamage, LogSegment } from './log-segment';
 
@@ -73,6 +74,7 @@ const RECEIPTS_MAX = 256;
  * the same StorageFailure.
  */
 export class AuditLogFiles {
+  readonly index: LogIndex = new LogIndex(this);
   private readonly latch = new FailureLatch();
   private readonly flushing = new Coalesced(() => this.write());
   private readonly repetitions = new Repetitions();

@@ -16,12 +16,12 @@ import { StorageCorruption, StorageFailure } from '../errors';
 import { FailureLatch } from '../failure-latch';
 import { isLevelDamage, openLevel, openOrRecreateLevel, type Level, writeDurably } from '../level';
 import { ArchiveCatalog, type CatalogItem, type RetentionLimits } from './archive-catalog';
+import { inBatches, type IndexRange } from './summary-list';
 
 const CACHE_BYTES = 1 << 20;
 /** The number of receipts that remain when old ones are deleted. An export contains this many. */
 export const RECENT_RECEIPTS = 16;
 const PAGE = 256;
-const PAGE_BYTES = 1 << 20;
 const SUMMARIES_PER_READ = 4_096;
 const BEGUN = asciiBytes('begun');
 /** The value of the key BEGUN. Releases before 0.5.0 stored the key itself. */
@@ -36,8 +36,7 @@ const decodeReceipt = (bytes: Uint8Array): Signed<PruningReceipt> => signedRecei
 const encode = (value: object): Uint8Array => utf8Bytes(JSON.stringify(value));
 
 function itemOf({ entry }: KeptEntry, bytes: number): CatalogItem {
-  const { index, at, critical, entryClass, topic, time } = summaryOf(JSON.parse(entry) as LogEntry);
-  return { index, at, critical, entryClass, topic, time, bytes };
+  return { ...summaryOf(JSON.parse(entry) as LogEntry), bytes };
 }
 
 /** Lets the logger record a deletion before it happens. */
@@ -128,17 +127,24 @@ export class LogArchive {
     return stored.map(decodeKept);
   }
 
-  /** Yields the entries from index `from` on whose summary matches, and reads no others. Rejects with a StorageFailure. */
-  async *select(matches: (summary: EntrySummary) => boolean, from = 0): AsyncGenerator<KeptEntry> {
-    for (let next = from; ;) {
-      const items = this.catalog.find(next, matches, PAGE_BYTES);
-      const last = items.at(-1);
-      if (last === undefined) return;
-      const keys = items.map(({ index }) => keyOf('kept', index));
-      const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.getMany(keys));
-      for (const bytes of stored) if (bytes !== undefined) yield decodeKept(bytes);
-      next = last.index + 1;
-    }
+  /** Returns the summaries of the first `limit` matching entries of a range. */
+  find(matches: (summary: EntrySummary) => boolean, range: IndexRange, limit: number): EntrySummary[] {
+    return this.catalog.find(matches, range, limit);
+  }
+
+  /** Yields the entries of a range whose summary matches, and reads no others. Rejects with a StorageFailure. */
+  select(matches: (summary: EntrySummary) => boolean, range: IndexRange = {}): AsyncGenerator<KeptEntry> {
+    return inBatches(
+      (rest, limit) => this.find(matches, rest, limit),
+      (indexes) => this.entriesAt(indexes),
+      range,
+    );
+  }
+
+  private async entriesAt(indexes: readonly number[]): Promise<KeptEntry[]> {
+    const keys = indexes.map((index) => keyOf('kept', index));
+    const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.getMany(keys));
+    return stored.flatMap((bytes) => (bytes === undefined ? [] : [decodeKept(bytes)]));
   }
 
   private async *pages(from = 0): AsyncGenerator<KeptEntry[]> {
@@ -209,15 +215,30 @@ export class LogArchive {
 
   private async loadCatalog(): Promise<void> {
     let next = 0;
-    for (let stored = await this.summaries(next); stored.length > 0; stored = await this.summaries(next))
+    for (let stored = await this.summaries(next); stored.length > 0; stored = await this.summaries(next)) {
+      const outdated: number[] = [];
       for (const bytes of stored) {
-        const item = JSON.parse(utf8Text(bytes)) as CatalogItem;
+        const item = JSON.parse(utf8Text(bytes)) as CatalogItem | Omit<CatalogItem, 'tags'>;
         if (!(item.index >= next)) throw new RangeError(`entry ${String(item.index)} is stored under another index`);
-        this.catalog.set(item);
+        if ('tags' in item) this.catalog.set(item);
+        else outdated.push(item.index);
         next = item.index + 1;
       }
+      await this.renewSummaries(outdated);
+    }
     // Releases before 0.5.0 stored no summaries.
     for await (const page of this.pages(next)) await this.store(page);
+  }
+
+  /** Release 0.5.0 stored summaries without search terms. The next start repeats a write that a power loss has undone. */
+  private async renewSummaries(indexes: readonly number[]): Promise<void> {
+    for (let at = 0; at < indexes.length; at += PAGE) {
+      const entries = await this.entriesAt(indexes.slice(at, at + PAGE));
+      const items = entries.map((kept) => itemOf(kept, encode(kept).length));
+      const puts = items.map((item) => ({ type: 'put' as const, key: keyOf('item', item.index), value: encode(item) }));
+      await this.latch.runLater(this.level.location, 'index', () => this.level.batch(puts));
+      for (const item of items) this.catalog.set(item);
+    }
   }
 
   private summaries(from: number): Promise<Uint8Array[]> {
