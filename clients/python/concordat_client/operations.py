@@ -116,6 +116,7 @@ OPERATIONS = {
     "witness_log_head": Route("POST /api/v1/cluster/log-heads", waits=True),
     "get_log_status": Route("GET /api/v1/log/status"),
     "list_log_entries": Route("GET /api/v1/log/entries"),
+    "search_log": Route("GET /api/v1/log/search"),
     "export_log": Route("GET /api/v1/log/export"),
     "list_log_tickets": Route("GET /api/v1/log/tickets", waits=True),
     "prove_log_entry": Route("GET /api/v1/log/prove"),

@@ -122,6 +122,7 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   witness_log_head: 'example',
   get_log_status: 'example',
   list_log_entries: revealing(),
+  search_log: revealing(() => [{ kind: 'all' }]),
   export_log: revealing(),
   list_log_tickets: revealing(),
   prove_log_entry: 'example',
@@ -146,6 +147,9 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   get_page_ticket: STATE.get_ticket,
   get_page_arguments: STATE.get_arguments,
   get_page_changes: revealing(),
+  search_page_log: revealing(() => [{ kind: 'all' }]),
+  get_page_log_proof: { requests: () => [{ index: 0 }], reveals: false },
+  get_page_evidence: { requests: () => [{ id: '5e'.repeat(32) }], reveals: false },
   submit_page_vote: revealing(({ ownersEnvelope, ticket: { id, digest } }) => [
     ownersEnvelope({ op: 'vote', ticket: id, digest, cost_max: 0, approve: true }),
   ]),

@@ -9,6 +9,7 @@ import { type WitnessedHead } from '../log/head-witness';
 import { type RetentionBounds } from '../log/retention-bounds';
 import { upgradeTime } from '../log/upgrade-time';
 import { credentialsOf } from './credentials';
+import { countGaps, searchEntries } from './entry-search';
 import { searchTickets } from './ticket-search';
 
 /** The parts of the memory logger that the API handlers use. */
@@ -49,6 +50,7 @@ export function loggerHandlers(logger: LoggerPort): HandlersOf<'memory-logger'> 
     ...healthHandler(() => logger.standing?.addTo(log.status()) ?? log.status()),
     get_log_status: () => log.status(),
     list_log_entries: (request) => log.entries(request),
+    search_log: (request) => log.search(request),
     export_log: (request) => log.export(request),
     list_log_tickets: (request) => log.tickets(request),
     prove_log_entry: (request) => log.prove(request),
@@ -98,6 +100,12 @@ export class LogApi {
       return { kept: found, receipts: archive.receipts.filter(({ value }) => sizes.has(value.size)) };
     }
     return this.page(from ?? Math.max(this.oldest, durableSize - limit), limit);
+  }
+
+  /** Returns the newest entries that match a query, from the files and the archive. */
+  async search({ before, limit, ...query }: InputOf<'search_log'>): Promise<AnswerOf<'search_log'>> {
+    const found = await searchEntries(this.files, query, { before, limit, bytesMax: PAGE_BYTES_MAX });
+    return { log: this.logger.logName, ...found, gaps: await countGaps(this.files, query) };
   }
 
   /**

@@ -39,7 +39,7 @@ const NO_TERMS = { ticket: 0, key: undefined, members: [], persons: [], causes: 
 const texts = (...values: readonly unknown[]): string[] => values.flat().filter((each) => typeof each === 'string');
 
 /** Returns the terms that find a client: its id, and its own and its person's name, each with and without the party. */
-export function clientTerms({ names, persons }: Fields, id: string): string[] {
+function clientTerms({ names, persons }: Fields, id: string): string[] {
   const known = texts(fieldsOf(names)[id], fieldsOf(persons)[id]);
   return [id, ...known, ...texts(known.map((name) => name.split(/[/:]/)[1]))];
 }
@@ -60,7 +60,8 @@ function ticketTerms(note: Fields, finished: FinishedTicket | undefined): EntryT
 
 function changeTerms(note: Fields): EntryTerms {
   const { by, client, operator, party, role, approvers, change, changed, names } = note;
-  const { node_id, member } = fieldsOf(change);
+  const steps = [change, fieldsOf(change)['changes']].flat().map(fieldsOf);
+  const subjects = steps.flatMap(({ node_id, member }) => [node_id, fieldsOf(member)['node_id']]);
   const changedMembers = Object.keys(fieldsOf(changed))
     .filter((field) => field.startsWith(MEMBER_FIELD))
     .map((field) => field.slice(MEMBER_FIELD.length));
@@ -68,7 +69,7 @@ function changeTerms(note: Fields): EntryTerms {
   return {
     ...NO_TERMS,
     kind: 'change',
-    members: texts(party, node_id, fieldsOf(member)['node_id'], changedMembers, role === 'member' ? approvers : []),
+    members: texts(party, subjects, changedMembers, role === 'member' ? approvers : []),
     persons: texts(
       clients.flatMap((id) => clientTerms(note, id)),
       role === 'member' ? [] : approvers,

@@ -162,6 +162,7 @@ export const ERRORS = {
   NO_CONTROL: [503, '`concordat up` did not respond to the live page.'],
   NO_MEMBER: [503, 'No member responded to the live page.'],
   NO_QUORUM: [503, 'The member cannot reach a quorum and did not accept the request. Try another member.'],
+  NO_LOGGER: [503, 'No memory logger responded to the live page. Start one, or read its log.'],
   NO_ORCHESTRATOR: [503, 'No orchestrator responded. Start one, or read its log.'],
   NO_VALIDATOR: [503, 'No validator responded.'],
   NOT_A_MEMBER: [

@@ -1,24 +1,21 @@
 import { join } from 'node:path';
-import { parseLogName, ticketNoteIn } from '@concordat/audit-log';
+import { parseLogName } from '@concordat/audit-log';
 import { verifyEntry } from '@concordat/client/verify';
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
-import { CliError, EXIT, primitivesOf, renderFields, renderTable, shortened, type ExitCode } from '@concordat/tooling';
+import { CliError, EXIT, primitivesOf, renderFields, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { checkLog, describeLog, FileCheck, refusalFor } from '../../log/check-log';
-import { type EntryDescription, type UnverifiedEntry, describeEntry } from '../../log/entry-description';
 import { ExportBody } from '../../log/export-body';
 import { fetchLog } from '../../log/fetch-log';
-import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
 import { type OpenLog, parseLog, withExport } from '../../log/open-log';
 import { keepOtherExport } from '../../log/other-export';
 import { isTicketList, parsedValues } from '../../log/tickets/ticket-list';
 import { integer } from '../../arguments/options';
-import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
-import { reportedNamesIn } from '../../clients/shown-names';
+import { registerLogEntries } from './log-entries';
 import { registerLogTickets, verifyTicketList } from './log-tickets';
-import { loggerCommand, loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
+import { loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
 
 /** Registers `concordat audit log`, which reads and verifies the memory logger's audit log. */
 export function registerLog(program: Command, session: Session): void {
@@ -27,15 +24,7 @@ export function registerLog(program: Command, session: Session): void {
     .description(
       'Read and verify the audit log: the tamper-evident record of decisions, tickets and threats that the memory logger keeps.',
     );
-  loggerCommand(
-    log,
-    'tail',
-    'Show the newest audit log entries: decisions, tickets, threats and the responses to threats.',
-  )
-    .option('--limit <n>', 'maximum number of entries to show', integer(1, 256), 20)
-    .option('--all', 'show the raw entries, including those that only repeat earlier ones')
-    .option('--archive', 'show the archive: the tickets, changes, evidence and reports of the pruned part of the log')
-    .action(session.action((options: TailOptions) => tail(options, session)));
+  registerLogEntries(log, session);
   registerLogTickets(log, session);
   verifyingCommand(
     log,
@@ -65,35 +54,6 @@ export function registerLog(program: Command, session: Session): void {
   )
     .argument('<index>', 'index of the entry')
     .action(session.action((index: string, options: LogOptions) => prove(index, options, session)));
-}
-
-interface TailOptions extends LogOptions {
-  readonly limit: number;
-  readonly all?: boolean;
-  readonly archive?: boolean;
-}
-
-async function tail({ limit, all, archive, ...options }: TailOptions, session: Session): Promise<ExitCode> {
-  const api = loggerOf(options, session);
-  const newest = all === true ? newestOf : newestDistinct;
-  const page = await (archive === true ? newestArchived : newest)(api, limit);
-  const notes = all === true ? [] : page.entries.map(({ event }) => ticketNoteIn(event));
-  const names = await reportedNamesIn(() => apiOf({}, session), notes, session.output);
-  const rawEntry = ({ event: { kind, ...event } }: UnverifiedEntry): EntryDescription => ({
-    about: kind,
-    what: JSON.stringify(event),
-  });
-  session.output.result(page, () =>
-    renderTable(
-      ['entry', 'at', 'about', 'what'],
-      page.entries.map((entry) => {
-        const { about, what } = all === true ? rawEntry(entry) : describeEntry(entry, names);
-        const { index, at, critical } = entry;
-        return [index, new Date(at).toISOString(), critical ? `${about} (critical)` : about, shortened(what, 160)];
-      }),
-    ),
-  );
-  return EXIT.done;
 }
 
 async function verify(file: string | undefined, options: LogOptions, session: Session): Promise<ExitCode> {

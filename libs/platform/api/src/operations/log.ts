@@ -1,10 +1,17 @@
-import type { KeptEntry, LogEntry, LogHead, PruningReceipt, TicketPage } from '@concordat/audit-log';
+import {
+  type KeptEntry,
+  type LogEntry,
+  type LogHead,
+  type PruningReceipt,
+  SEARCHED_KINDS,
+  type TicketPage,
+} from '@concordat/audit-log';
 import type { Signed, SignedAppointment } from '@concordat/guards';
 import { z } from 'zod';
 import { digest, named, specified, text, texts, unchecked, whole, openEnum, yesNo, added } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
-import { anyText, fields, flag, integer, limit } from '../request-fields';
+import { anyText, fields, flag, integer, limit, oneOf } from '../request-fields';
 
 const witnessed = z.object({ log: text, size: whole, root: digest, sequence: whole });
 const ofMember = z.object({
@@ -108,6 +115,10 @@ const page = z.object({
 const kept = z.object({ kept: z.array(specified<KeptEntry>('12.6')), receipts });
 const ofPage = fields({ from: integer(0).optional(), limit: limit(256), kept: flag });
 const term = anyText.max(512, 'must have at most 512 characters').optional();
+const period = {
+  since: integer(0).optional().describe('The start of the period, in milliseconds since 1970.'),
+  until: integer(0).optional().describe('The first millisecond after the period.'),
+};
 const errors = ['UNKNOWN_ENTRY', 'LOG_DAMAGED'] as const;
 
 export const LOG = topic('Audit log', ['memory-logger'], {
@@ -131,6 +142,36 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     answer: named('LogPage', z.union([page, kept])),
     errors: [...errors, 'FUTURE_CURSOR'],
   },
+  search_log: {
+    summary: 'Searches the audit log and its archive, and returns one page of entries without proofs, newest first.',
+    since: '0.6.0',
+    role: 'reader',
+    http: 'GET /api/v1/log/search',
+    verb: 'log.entries',
+    selectedBy: 'kind',
+    request: fields({
+      kind: oneOf(SEARCHED_KINDS).describe('`events` selects all but decisions, arguments and repeated reports.'),
+      ...period,
+      member: term.describe('The node id of a member or guard.'),
+      person: term.describe('The name or client id of a voter, agent or operator.'),
+      key: term.describe("A finished ticket's key."),
+      ticket: integer(1).optional(),
+      cause: term.describe('The id of a threat or a proof.'),
+      before: integer(0).optional().describe('The `next` of the previous page.'),
+      limit: integer(1, 256).default(50),
+    }),
+    example: { kind: 'threat', member: 'node-3' },
+    answer: named(
+      'LogSearch',
+      z.object({
+        log: text,
+        entries: z.array(entry),
+        next: whole.nullable().describe('Pass this as `before` to get older entries. Null on the last page.'),
+        gaps: whole.describe('The number of entries which say that tickets or changes of the period may be missing.'),
+      }),
+    ),
+    errors,
+  },
   export_log: {
     summary: 'Exports a page of audit log entries, by default the oldest, with the data needed to verify them.',
     since: '0.1.0',
@@ -148,8 +189,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     role: 'reader',
     http: 'GET /api/v1/log/tickets',
     request: fields({
-      since: integer(0).optional().describe('The start of the period, in milliseconds since 1970.'),
-      until: integer(0).optional().describe('The first millisecond after the period.'),
+      ...period,
       kind: term,
       key: term,
       approver: term.describe('The name or client id of a voter.'),

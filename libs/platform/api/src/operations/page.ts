@@ -5,6 +5,7 @@ import { NOT_KNOWN } from '../errors';
 import { topic } from '../operation';
 import { fields, id, integer } from '../request-fields';
 import { CHANGES } from './changes';
+import { EVIDENCE } from './evidence';
 import { LOG, WITNESSES } from './log';
 import { PROPOSALS } from './proposals';
 import { SECURITY_STATUS, THREATS } from './protection';
@@ -59,6 +60,7 @@ const askedTicket = shownTicket.extend({
     }),
   ),
 });
+const logger = id.optional().describe('The node id of the memory logger to ask. Default: any.');
 const yes = z.literal(true);
 const order = z.union(
   [
@@ -179,6 +181,37 @@ export const PAGE = topic('The live page', ['page'], {
     request: CHANGES.list_changes.request,
     answer: CHANGES.list_changes.answer.extend({ names, checks }),
     errors: ['NOT_SUPPORTED', 'NO_MEMBER'],
+  },
+  search_page_log: {
+    summary: 'Forwards `search_log` to a memory logger.',
+    since: '0.6.0',
+    role: 'reader',
+    http: 'GET /api/v1/page/log',
+    request: LOG.search_log.request.extend({ logger }),
+    answer: LOG.search_log.answer.extend({ names }),
+    errors: [...LOG.search_log.errors, 'NO_LOGGER'],
+  },
+  get_page_log_proof: {
+    summary: "Returns the proof of an audit log entry, for the members' head of that log if it covers the entry.",
+    since: '0.6.0',
+    role: 'reader',
+    http: 'GET /api/v1/page/log/proof',
+    request: fields({ index: integer(0), logger }),
+    answer: z.object({
+      proof: LOG.prove_log_entry.answer,
+      witnessed: LOG.get_log_status.answer.shape.witnessed.describe('The head of this log, as a member reports it.'),
+      names,
+    }),
+    errors: [...LOG.prove_log_entry.errors, 'NO_LOGGER'],
+  },
+  get_page_evidence: {
+    summary: 'Returns one piece of evidence, as stored by a member.',
+    since: '0.6.0',
+    role: 'reader',
+    http: 'GET /api/v1/page/evidence/{id}',
+    request: EVIDENCE.get_evidence.request,
+    answer: EVIDENCE.get_evidence.answer,
+    errors: [...EVIDENCE.get_evidence.errors, 'NO_MEMBER'],
   },
   submit_page_vote: {
     summary: 'Submits ticket votes that were signed in the browser. Works like `submit_state`.',

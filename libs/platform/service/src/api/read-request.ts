@@ -74,7 +74,7 @@ function readEnvelope(envelope: Uint8Array, header: Call['header']): ReadRequest
 /**
  * Returns a function that parses an operation's request from a NATS payload. A list operation may share its NATS
  * endpoint with an operation that returns a single item. In that case, pass the latter in `others`, so that its fields
- * are also accepted. POST operations on one endpoint have no fields in common, so only one schema applies.
+ * are also accepted. Of POST operations, and of those with `selectedBy`, only the selected one's schema applies.
  */
 export function natsReader(
   operation: Operation,
@@ -86,7 +86,7 @@ export function natsReader(
     return (payload, header) =>
       payload instanceof Uint8Array ? readEnvelope(payload, header) : { request: parsed(own, payload) };
   const [item] = others;
-  if (item?.http?.startsWith('POST') === true) {
+  if (item?.http?.startsWith('POST') === true || item?.selectedBy !== undefined) {
     const first = { ...operation, read: natsReader(operation) };
     const readers = [first, ...others.map((each) => ({ ...each, read: natsReader(each) }))];
     return (payload, ...rest) => (selectOperation(readers, payload) ?? first).read(payload, ...rest);

@@ -3,6 +3,7 @@ import { writeJson } from '@concordat/protocol';
 import { CLIENT_BOUNDS } from '@concordat/shared-state';
 import { clientIdsIn, type ClientNames, displayName, namesOf } from '@concordat/shared-state/display-names';
 import { z } from 'zod';
+import { forward } from './forward';
 import { FreshAnswer } from './fresh-answer';
 import { type PageSource } from './page-source';
 
@@ -27,6 +28,8 @@ type PassedOn =
   | 'list_changes'
   | 'check_change'
   | 'get_clients'
+  | 'get_evidence'
+  | 'list_log_heads'
   | 'submit_state';
 
 const LISTED_DECISIONS = 24;
@@ -106,15 +109,8 @@ export class PageAnswers {
     request: RequestOf<N>,
     options: { readonly timeoutMs?: number } = {},
   ): Promise<AnswerOf<N>> {
-    const { verb: endpoint } = OPERATIONS[name];
-    try {
-      return (await this.source.ask(endpoint, request, options)) as AnswerOf<N>;
-    } catch (thrown) {
-      if (thrown instanceof ApiError) throw thrown;
-      const { status: refusal, code, message } = thrown as Partial<ApiError>;
-      if (refusal !== undefined) throw new ApiError(refusal, code ?? 'REFUSED', message ?? endpoint);
-      throw new ApiError(503, 'NO_MEMBER', 'no member is ready to respond');
-    }
+    const silence = (): ApiError => new ApiError(503, 'NO_MEMBER', 'no member is ready to respond');
+    return (await forward(this.source.ask(OPERATIONS[name].verb, request, options), silence)) as AnswerOf<N>;
   }
 
   /**

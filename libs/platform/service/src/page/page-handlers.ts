@@ -5,6 +5,7 @@ import { type Handlers, type HttpRequest } from '../api/handlers';
 import { parsed } from '../parsed';
 import { PageAnswers } from './page-answers';
 import { pageChanges } from './page-changes';
+import { pageLogProof, searchPageLog } from './page-log';
 import { type PageSource } from './page-source';
 import { pageState } from './page-state';
 import { pageTicket, pageTickets, passVoteOn } from './page-tickets';
@@ -44,6 +45,9 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     get_page_ticket: ({ ticket }) => answers.withNames(pageTicket(answers, ticket)),
     get_page_arguments: (request) => answers.ofMembers('get_arguments', request),
     get_page_changes: (request) => answers.withNames(pageChanges(answers, request), keyName),
+    search_page_log: (request) => answers.withNames(searchPageLog(source.ask, request)),
+    get_page_log_proof: (request) => answers.withNames(pageLogProof(source.ask, answers, request)),
+    get_page_evidence: (request) => answers.ofMembers('get_evidence', request),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {
       const { control } = source;
