@@ -1,4 +1,4 @@
-import { renameSync } from 'node:fs';
+import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { DAY_MS } from '@concordat/protocol';
 import { until } from '@concordat/until';
@@ -16,6 +16,14 @@ import type { Job } from './terminal';
 
 const WEEKS = 13;
 const SMALL_PAYMENTS = 20_000;
+/** The weeks in which a payment reaches the bank without a reported outcome. */
+const FAULTS: Readonly<Record<number, string>> = { 0: 'lost', 2: 'crash', 5: 'lost', 10: 'crash' };
+/** Such a payment is settled after the export of its month, or not in this quarter. */
+const WEEKS_TO_SETTLE = 5;
+const SETTLED_LATE = 3;
+
+/** Matches the columns `key`, `state`, `listed_as` and `cost_in_period`. */
+const CSV_ROW = /^\d+,[^,]+,"pay","([^"]+)","(\w+)",.*,"(finished|open|earlier)",[^,]*,(\d*),/gm;
 
 const swarm = new Parties();
 const { terminal } = swarm;
@@ -26,13 +34,18 @@ let browser: Browser;
 let page: Awaited<ReturnType<typeof servePage>>;
 let offsetMs: number;
 let firstDay: string;
+/** The first month that is not exported yet. */
+let month: string;
 let week = 0;
+/** The ticket of each week's faulty payment. */
+const faulty = new Map<number, string>();
+const exportedMonths: string[] = [];
 
 const json = async (line: string) => JSON.parse(await swarm.operator(`${line} --json`)) as Record<string, unknown>;
 const today = (): string => new Date(Date.now() + offsetMs).toISOString().slice(0, 10);
-const pay = (first: number, count: number, cents: number): Job =>
+const pay = (first: number, count: number, cents: number, fault = ''): Job =>
   terminal.start(
-    `CONCORDAT_CONTEXT=alpha/payer node '${join(__dirname, 'programs/payments.mjs')}' ${first} ${count} ${cents}`,
+    `CONCORDAT_CONTEXT=alpha/payer node '${join(__dirname, 'programs/payments.mjs')}' ${first} ${count} ${cents} ${fault}`,
   );
 
 function setClocks(): void {
@@ -41,13 +54,34 @@ function setClocks(): void {
   renameSync(terminal.file('next-clock'), terminal.file('clock'));
 }
 
+/** Exports a month, such as 2027-01, without waiting for the logger. */
+async function exportMonth(month: string): Promise<void> {
+  const end = new Date(`${month}-01T00:00:00Z`);
+  end.setUTCMonth(end.getUTCMonth() + 1);
+  await swarm.operator(`audit log tickets --since ${month}-01 --until ${end.toISOString()} --export ${month}.jsonl`);
+  exportedMonths.push(month);
+}
+
+async function payAndSettleLate(): Promise<void> {
+  const due = faulty.get(week - WEEKS_TO_SETTLE);
+  if (due !== undefined) await swarm.change(`ticket settle ${due} done --as-operator`);
+  if (!(week in FAULTS)) return;
+  const payment = pay(50 + week, 1, 1999, FAULTS[week]);
+  faulty.set(week, await payment.prints(/"open":(\d+)/));
+  await payment.finish();
+}
+
 async function workUntil(lastWeek: number): Promise<void> {
   const paidBefore = (number: number): number => Math.round((SMALL_PAYMENTS * number) / WEEKS);
   while (week < lastWeek) {
     const count = paidBefore(week + 1) - paidBefore(week);
     expect(await pay(100 + paidBefore(week), count, 1999).result()).toEqual({ paid: count });
+    await payAndSettleLate();
     week++;
     setClocks();
+    if (month === today().slice(0, 7)) continue;
+    await exportMonth(month);
+    month = today().slice(0, 7);
   }
 }
 
@@ -77,6 +111,7 @@ async function payApprovedBy(invoice: number, ...devices: string[]): Promise<voi
 
 beforeAll(() => {
   setClocks();
+  month = today().slice(0, 7);
   terminal.env['CLOCK_FILE'] = terminal.file('clock');
   terminal.env['NODE_OPTIONS'] = `--require "${join(ROOT, 'e2e/src/testing/set-clock.cjs')}"`;
 });
@@ -130,7 +165,11 @@ it('the audit log has every payment with its receipt, and no gap', async () => {
     async () => (await json('audit log tickets --once invoice-3'))['count'] === 1,
   );
   await swarm.operator('audit log tickets --agent payer --export all.jsonl --csv > all.csv');
-  expect(await json('audit log verify all.jsonl')).toMatchObject({ count: SMALL_PAYMENTS + 3, unsigned: 0, gaps: [] });
+  expect(await json('audit log verify all.jsonl')).toMatchObject({
+    count: SMALL_PAYMENTS + SETTLED_LATE + 3,
+    unsigned: 0,
+    gaps: [],
+  });
   expect(await json('audit log tickets --approver alice')).toMatchObject({ count: 3 });
 });
 
@@ -145,8 +184,31 @@ it('one command names the approvers of the first payment, which is in the archiv
   );
 });
 
-it('a changed digit in the export is detected while the swarm is stopped', async () => {
+it('the monthly exports together name every payment that reached the bank, also if it was settled late', async () => {
+  await exportMonth(month);
   await swarm.remove();
+  const rows: { key: string; state: string; listedAs: string; cents: number }[] = [];
+  for (const each of exportedMonths) {
+    const file = `alpha/${each}.jsonl --genesis alpha/genesis.json`;
+    const verdict = JSON.parse(await terminal.run(`concordat audit log verify ${file} --json`)) as object;
+    expect(verdict).toMatchObject({ gaps: [], covers_period: each !== month });
+    await terminal.run(`concordat audit log tickets ${file} --csv > month.csv`);
+    const csv = readFileSync(terminal.file('month.csv'), 'utf8');
+    for (const [, key = '', state = '', listedAs = '', cents] of csv.matchAll(CSV_ROW))
+      rows.push({ key, state, listedAs, cents: Number(cents) });
+  }
+  const keysOf = (listedAs: string): string[] => rows.filter((row) => row.listedAs === listedAs).map(({ key }) => key);
+  const bank = readFileSync(terminal.file('bank'), 'utf8').trim().split('\n');
+  const late = ['invoice-50', 'invoice-52', 'invoice-55'];
+  expect([...keysOf('finished'), ...new Set(keysOf('open'))].sort()).toEqual(bank.sort());
+  expect([...new Set(keysOf('open'))]).toEqual([...late, 'invoice-60']);
+  expect(rows.filter(({ listedAs }) => listedAs === 'earlier')).toMatchObject(
+    late.map((key) => ({ key, state: 'done' })),
+  );
+  expect(rows.reduce((sum, { cents }) => sum + cents, 0)).toBe((SMALL_PAYMENTS + SETTLED_LATE) * 1999 + 3 * 129_900);
+});
+
+it('a changed digit in the export is detected while the swarm is stopped', async () => {
   const verify = (file: string) =>
     terminal.start(`concordat audit log verify ${file} --genesis alpha/genesis.json`).ended;
   await terminal.run(String.raw`sed 's/cents\\":129900/cents\\":129901/' alpha/first.jsonl > changed.jsonl`);

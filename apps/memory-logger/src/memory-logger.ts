@@ -1,4 +1,4 @@
-import { classOf, type LogEvent, ticketEvent, type ChainError } from '@concordat/audit-log';
+import { classOf, type LogEvent, ticketEvent, type TicketNote, type ChainError } from '@concordat/audit-log';
 import { askMembers, type SwarmClient } from '@concordat/client';
 import { EpochFollower, clientOnBus } from '@concordat/client/internal';
 import type { VerifierPrimitives } from '@concordat/client/verify';
@@ -12,14 +12,17 @@ import { type LoggerSettings } from './config';
 import { DecisionFeed } from './feeds/decision-feed';
 import { EpochFeed } from './feeds/epoch-feed';
 import { NoteDetails } from './feeds/note-details';
+import { repairOpenTickets } from './feeds/open-ticket-repair';
 import { ProofSearch } from './feeds/proof-search';
 import { ThreatFeed } from './feeds/threat-feed';
+import { TicketCoverage } from './feeds/ticket-coverage';
 import { TicketFeed } from './feeds/ticket-feed';
 import { Alarm } from './log/alarm';
 import { Gate } from './log/gate';
 import { HeadWitness, type WitnessedHead } from './log/head-witness';
 import { Journal } from './log/journal';
 import { loggedProofs } from './log/logged-proofs';
+import { loggedOpenTickets } from './log/open-tickets';
 import { findPosition, savePosition } from './log/decision-position';
 import { Pruner } from './log/pruner';
 import { Restores } from './log/restores';
@@ -67,6 +70,7 @@ export class MemoryLogger implements LoggerPort {
   readonly standing: GuardStanding;
   /** Confirms the current epoch, and reads receipts, arguments and names. */
   private readonly client: SwarmClient;
+  readonly coverage: TicketCoverage;
   private readonly journal: Journal;
   private readonly restores: Restores;
   private readonly witness: HeadWitness;
@@ -103,6 +107,14 @@ export class MemoryLogger implements LoggerPort {
         this.wake('epochs');
       },
       onFailed: (reason) => logger.warn({ reason }, 'could not fetch new epochs'),
+    });
+    this.coverage = new TicketCoverage({
+      ask: this.ask,
+      committee: () => this.epochs.newest,
+      tickets: this.client.tickets,
+      hasLogged: (revision) => this.ticketFeed?.hasLogged(revision) ?? false,
+      wakeFeed: () => this.wake('tickets'),
+      onFailed: (reason) => logger.warn({ reason }, 'could not catch up with the members for a list of tickets'),
     });
     this.standing = new GuardStanding({
       identity,
@@ -273,16 +285,24 @@ export class MemoryLogger implements LoggerPort {
     return this.verifying;
   }
 
+  membersNames(): Promise<string[]> {
+    return this.createDetails().allNames();
+  }
+
+  private createDetails(): NoteDetails {
+    const { identity, follower, client } = this;
+    return new NoteDetails({ swarmId: identity.swarmId, follower, client, logger: this.options.logger });
+  }
+
   private followHistory(of: 'tickets' | 'changes'): TicketFeed {
     const { follower, primitives, ask, files } = this;
+    const details = this.createDetails();
+    const repair = async (revision: number): Promise<TicketNote[]> =>
+      repairOpenTickets({ tickets: this.client.tickets, details, logged: await loggedOpenTickets(files) }, revision);
     const feed = new TicketFeed({
       ...{ of, swarmId: this.identity.swarmId, follower, primitives, ask },
-      details: new NoteDetails({
-        swarmId: this.identity.swarmId,
-        follower,
-        client: this.client,
-        logger: this.options.logger,
-      }),
+      details,
+      ...(of === 'tickets' && { repair }),
       confirmedEpoch: () => this.client.confirmedEpoch(),
       findPlace: () => findRevision(files, of),
       mayRecord: () => this.gate.isOpen,

@@ -1,8 +1,12 @@
-// `node payments.mjs FIRST COUNT CENTS` pays numbered invoices as the agent in CONCORDAT_CONTEXT, and prints JSON lines.
+// `node payments.mjs FIRST COUNT CENTS [FAULT]` pays numbered invoices as the agent in CONCORDAT_CONTEXT, and prints JSON
+// lines. The file `bank` gets the key of each payment. With the fault `lost`, the agent does not get the bank's response,
+// and with `crash`, it reports no outcome.
+import { appendFileSync } from 'node:fs';
 import { connect } from '../../../dist/client/index.cjs';
 
 const AT_ONCE = 32;
 const [first, count, cents] = process.argv.slice(2).map(Number);
+const fault = process.argv[5];
 const print = (value) => process.stdout.write(`${JSON.stringify(value)}\n`);
 const swarm = await connect();
 let next = first;
@@ -16,7 +20,9 @@ async function pay(invoice) {
     await swarm.tickets.awaitApproval(action);
   }
   await swarm.tickets.start(id, { kind: 'pay', arguments: action.arguments, store: 'bank' });
-  await swarm.tickets.finish(id, { outcome: 'done' });
+  appendFileSync('bank', `${action.key}\n`);
+  if (fault !== undefined) print({ open: id });
+  if (fault !== 'crash') await swarm.tickets.finish(id, { outcome: fault === 'lost' ? 'unsure' : 'done' });
   paid++;
 }
 

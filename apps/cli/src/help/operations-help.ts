@@ -15,7 +15,7 @@ export const AUDIT_HELP: CommandHelp = {
               examples: { 'Show the newest 50 entries.': 'concordat audit log tail --limit 50' },
             },
             tickets: {
-              summary: 'List finished tickets and their approvers',
+              summary: 'List the tickets of a period and their approvers',
               examples: {
                 'Show who approved a payment.': 'concordat audit log tickets --kind pay --once invoice-17',
                 'List a quarter as CSV, and save its proofs.':

@@ -5,11 +5,14 @@ import { type Signed, signValue } from '@concordat/guards';
 import { DAY_MS, toHex, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type HandlersOf, healthHandler, type GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, RECENT_RECEIPTS } from '@concordat/storage';
+import { type TicketCoverage } from '../feeds/ticket-coverage';
 import { type WitnessedHead } from '../log/head-witness';
 import { type RetentionBounds } from '../log/retention-bounds';
 import { upgradeTime } from '../log/upgrade-time';
 import { credentialsOf } from './credentials';
 import { countGaps, searchEntries } from './entry-search';
+import { checkNames, namesForList } from './list-names';
+import { listTimes } from './list-times';
 import { searchTickets } from './ticket-search';
 
 /** The parts of the memory logger that the API handlers use. */
@@ -29,6 +32,10 @@ export interface LoggerPort {
   readonly retention?: RetentionBounds;
   /** True if the members may have finished tickets that the log does not have yet. */
   readonly isBehind?: boolean;
+  /** Absent if the log was found damaged at startup. */
+  readonly coverage?: Pick<TicketCoverage, 'catchUp'>;
+  /** Resolves with the names of the members' clients and operators. Absent if the log was found damaged at startup. */
+  membersNames?(): Promise<readonly string[]>;
   readonly damage: string | undefined;
   readonly witnessed: WitnessedHead | undefined;
   readonly sequence: number;
@@ -123,26 +130,41 @@ export class LogApi {
     };
   }
 
-  /** Searches a part of the log for finished tickets. The first page also has what is needed to verify all pages. */
+  /** Searches a part of the log for tickets. The first page also has what is needed to verify all pages. */
   async tickets({
     from,
-    size = this.files.durableSize,
+    size: requestedSize,
+    with_open: withOpen,
+    with_names: withNames,
     ...terms
   }: InputOf<'list_log_tickets'>): Promise<AnswerOf<'list_log_tickets'>> {
-    const { identity, epochs, isBehind } = this.logger;
+    const { files } = this;
+    const { identity, epochs } = this.logger;
     const { swarmId, genesis, signer } = identity;
     const query = terms as TicketQuery;
+    const isFirst = from === 0;
+    const membersNames = async (): Promise<readonly string[]> => (await this.logger.membersNames?.()) ?? [];
+    const [coverage, names] = await Promise.all([
+      isFirst && withOpen && requestedSize === undefined ? this.logger.coverage?.catchUp() : undefined,
+      isFirst && withNames ? namesForList(files, query, membersNames) : undefined,
+    ]);
+    const madeAt = Date.now();
+    const size = requestedSize ?? files.durableSize;
+    const isBehind = coverage === undefined ? this.logger.isBehind : !coverage.isCurrent;
+    if (isFirst && withNames) await checkNames(files, query, membersNames);
     this.checkDurable('size', size);
     if (from >= size) throw unknown('from', `entry ${from}`);
     const head = this.within('size', () => this.headAt(size));
-    const { entries, next } = await searchTickets(this.files, query, from, size).catch((error: unknown) => {
+    const { entries, next } = await searchTickets(files, { query, from, size, withOpen }).catch((error: unknown) => {
       throw error instanceof RangeError ? unknown('size', error.message) : error;
     });
     const indexes = entries.map(({ entry }) => entry.index);
-    const upgradedAt = await upgradeTime(this.files, Date.now());
+    const upgradedAt = await upgradeTime(files, madeAt);
     const caveats = {
       ...(isBehind === true && { behind: true }),
       ...(upgradedAt > (query.since ?? 0) && { upgraded_at: upgradedAt }),
+      ...(isFirst && withOpen && (await listTimes(files, size, coverage, madeAt))),
+      ...(names && { names }),
     };
     const page = {
       root: head?.value.root ?? '',
@@ -155,8 +177,7 @@ export class LogApi {
     return {
       head,
       ...credentialsOf(identity, undefined),
-      ...(from === 0 &&
-        epochs && { epochs: epochChainToJson(epochs, swarmId, genesis.table.epoch, epochs.all.length) }),
+      ...(isFirst && epochs && { epochs: epochChainToJson(epochs, swarmId, genesis.table.epoch, epochs.all.length) }),
       page: signValue('log-tickets', swarmId, page, signer),
       entries,
     };

@@ -39,7 +39,7 @@ it('a list selects finished tickets from the archive and the files', async () =>
     [{ agent: 'payer' }, 'old small'],
     [{ agent: 'n0/agent', kind: 'pay' }, 'old refused'],
   ];
-  expect(log.files.archive.usage.count).toBe(2);
+  expect(log.files.archive.usage.count).toBe(3);
   for (const [query, keys] of cases) expect([query, (await log.keys(query)).join(' ')]).toEqual([query, keys]);
 });
 
@@ -55,8 +55,8 @@ it("an operator's name finds her votes, with or without its prefix", async () =>
 });
 
 it('a list says if its logger was behind', async () => {
-  expect(verified(await log.list({}, { isBehind: true })).behind).toBe(true);
-  expect(verified(await log.list({}, { isBehind: false })).behind).toBeUndefined();
+  expect(verified(await log.list({}, { isBehind: true }, { with_open: false })).behind).toBe(true);
+  expect(verified(await log.list({}, { isBehind: false }, { with_open: false })).behind).toBeUndefined();
 });
 
 it('a list has the tickets that an earlier release logged, and counts them as unsigned', async () => {
@@ -76,7 +76,7 @@ it('a list is complete if the logger prunes during the search', async () => {
   await log.pruneOnDay(11);
   jest.spyOn(log.files, 'read').mockImplementationOnce((...range) => log.pruneOnDay(18).then(() => read(...range)));
   expect(await log.keys()).toEqual(['old', 'small', 'refused']);
-  expect(log.files.archive.usage.count).toBe(3);
+  expect(log.files.archive.usage.count).toBe(4);
 });
 
 describe('an exported list is invalid', () => {

@@ -1,6 +1,9 @@
 import {
+  type EntrySummary,
+  isCarried,
   isSelected,
   type LogEntry,
+  mayBeCarried,
   mayBeSelected,
   ticketNoteIn,
   type TicketQuery,
@@ -8,6 +11,7 @@ import {
 } from '@concordat/audit-log';
 import { toHex } from '@concordat/protocol';
 import { type AuditLogFiles, type StoredEntry } from '@concordat/storage';
+import { openEntries } from '../log/open-tickets';
 
 /** The selected entries before `next`, each with its inclusion proof. */
 export interface SearchResult {
@@ -15,21 +19,31 @@ export interface SearchResult {
   readonly next: number;
 }
 
+/** A search of the log's first `size` entries, from index `from` on. */
+export interface Search {
+  readonly query: TicketQuery;
+  readonly from: number;
+  readonly size: number;
+  /** Also selects open tickets, and earlier ones that ended in the period. */
+  readonly withOpen: boolean;
+}
+
 /** A search ends after the entry with which it has read or found this many characters. */
 const LENGTH_MAX = { read: 16 << 20, found: 1 << 20 };
 
-const candidates = (
-  files: AuditLogFiles,
-  query: TicketQuery,
-  from: number,
-  size: number,
-): AsyncGenerator<StoredEntry> => {
+async function* candidates(files: AuditLogFiles, { query, from, size, withOpen }: Search): AsyncGenerator<StoredEntry> {
   const mayHaveTerms = ticketTermsFilter(query);
-  return files.index.select((summary) => mayBeSelected(summary, query) && mayHaveTerms(summary), {
-    from,
-    before: size,
-  });
-};
+  const open = withOpen ? await openEntries(files, size) : undefined;
+  const mayBeAdded = (summary: EntrySummary): boolean =>
+    open !== undefined && mayBeCarried(summary, query) && (summary.topic !== 'running' || open.has(summary.index));
+  yield* files.index.select(
+    (summary) => (mayBeSelected(summary, query) || mayBeAdded(summary)) && mayHaveTerms(summary),
+    {
+      from,
+      before: size,
+    },
+  );
+}
 
 /** Returns those entries with a ticket's large arguments that the log still has. */
 async function argumentsBefore(files: AuditLogFiles, { index: end, event }: LogEntry): Promise<StoredEntry[]> {
@@ -42,13 +56,15 @@ async function argumentsBefore(files: AuditLogFiles, { index: end, event }: LogE
   return parts;
 }
 
-async function search(files: AuditLogFiles, query: TicketQuery, from: number, size: number): Promise<SearchResult> {
+async function searchOnce(files: AuditLogFiles, search: Search): Promise<SearchResult> {
+  const { query, size, withOpen } = search;
   const found: StoredEntry[] = [];
   const length = { read: 0, found: 0 };
   let next = size;
-  for await (const stored of candidates(files, query, from, size)) {
+  for await (const stored of candidates(files, search)) {
     const entry = JSON.parse(stored.entry) as LogEntry;
-    const selected = isSelected(entry, query) ? [...(await argumentsBefore(files, entry)), stored] : [];
+    const isListed = isSelected(entry, query) || (withOpen && isCarried(entry, query));
+    const selected = isListed ? [...(await argumentsBefore(files, entry)), stored] : [];
     found.push(...selected);
     for (const each of selected) length.found += each.entry.length;
     length.read += stored.entry.length;
@@ -65,12 +81,8 @@ async function search(files: AuditLogFiles, query: TicketQuery, from: number, si
 }
 
 /**
- * Searches a bounded part of the log's first `size` entries, from index `from` on. Rejects with a RangeError if the log
- * no longer has a root for that size, or with a StorageFailure.
+ * Searches a bounded part of the log. Rejects with a RangeError if the log no longer has a root for the search's size,
+ * or with a StorageFailure.
  */
-export const searchTickets = (
-  files: AuditLogFiles,
-  query: TicketQuery,
-  from: number,
-  size: number,
-): Promise<SearchResult> => files.index.withoutPruning(() => search(files, query, from, size));
+export const searchTickets = (files: AuditLogFiles, search: Search): Promise<SearchResult> =>
+  files.index.withoutPruning(() => searchOnce(files, search));

@@ -13,11 +13,16 @@ afterEach(() => log.remove());
 
 const listed = async () => verified(await log.list()).tickets;
 
-it('the entry of a finished ticket has its receipt, arguments and names, and that of an open ticket has none', async () => {
-  await log.finish({ state: 'started' }, {});
+it('the entry of a finished ticket has its receipt, arguments and names, and that of a waiting ticket has none', async () => {
+  await log.finish({ state: 'granted' }, {});
   expect((await log.files.read(0, 1))[0]).not.toMatch(/amount|n0\/ann/);
   const names = Object.fromEntries(['agent', 'ann', 'bob', 'payer'].map((name) => [idOf(name), `n0/${name}`]));
   expect(await listed()).toMatchObject([{ isSigned: true, arguments: PAID.arguments, note: { names } }]);
+});
+
+it('a started ticket is logged without the signatures that permit its action', async () => {
+  await log.finish({ state: 'started' });
+  expect(verified(await log.list()).open).toMatchObject([{ note: { receipt: { attestations: [] } } }]);
 });
 
 it.each(['😀', '""'])('the largest arguments are logged and archived whole if they consist of %s', async (four) => {

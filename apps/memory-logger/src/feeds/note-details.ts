@@ -1,4 +1,4 @@
-import { type TicketNote } from '@concordat/audit-log';
+import { isRunning, type TicketNote } from '@concordat/audit-log';
 import { StateError, type SwarmClient } from '@concordat/client';
 import { type EpochFollower, ticketReceipt } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
@@ -15,7 +15,7 @@ export interface NoteDetailsOptions {
   /** It verifies the members' signatures on everything that it returns. */
   readonly client: {
     readonly tickets: Pick<SwarmClient['tickets'], 'receipt' | 'argumentsOf'>;
-    readonly clients: Pick<SwarmClient['clients'], 'getMany'>;
+    readonly clients: Pick<SwarmClient['clients'], 'getMany' | 'list'>;
   };
   readonly logger: Pick<ServiceLogger, 'warn'>;
 }
@@ -29,20 +29,23 @@ interface Draft {
 /** After this many failures, a page is logged without the details that fail, before members discard later changes. */
 const FAILURES_MAX = 3;
 const CALL = { timeoutMs: 10_000 };
+/** A caller waits for this read, and perhaps also for the logger to catch up. */
+const LIST_CALL = { timeoutMs: 3_000 };
 /** The names of the largest ticket fit, and the largest policy with this many names fits into an entry. */
 const NAMES_MAX = 512;
 /** Splits text between code points. Each takes at most 4 bytes in an entry. */
 const PARTS = /.{1,32000}/gsu;
 const DELETED: ReadonlySet<string> = new Set(['UNKNOWN_TICKET', 'ARGUMENTS_DROPPED']);
 
-function finishedIn(change: Change): Ticket | undefined {
+/** Returns the changed ticket if lists name it: if it is finished, started or unsure. */
+function listedIn(change: Change): Ticket | undefined {
   const ticket = change.kind === 'ticket' ? (JSON.parse(change.value) as Ticket) : undefined;
-  return ticket !== undefined && isFinal(ticket.state) ? ticket : undefined;
+  return ticket !== undefined && (isFinal(ticket.state) || isRunning(ticket.state)) ? ticket : undefined;
 }
 
-function idsIn(note: TicketNote, finished: Ticket | undefined): string[] {
-  if (note.about === 'ticket' && finished === undefined) return [];
-  return clientIdsIn([note, finished?.votes.map(({ voter }) => voter)]).slice(0, NAMES_MAX);
+function idsIn(note: TicketNote, listed: Ticket | undefined): string[] {
+  if (note.about === 'ticket' && listed === undefined) return [];
+  return clientIdsIn([note, listed?.votes.map(({ voter }) => voter)]).slice(0, NAMES_MAX);
 }
 
 function tableOf(known: ReadonlyMap<string, string>, ids: readonly string[] = []): Record<string, string> | undefined {
@@ -50,7 +53,7 @@ function tableOf(known: ReadonlyMap<string, string>, ids: readonly string[] = []
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** Adds what an auditor needs to notes: clients' names, and a finished ticket's receipt and arguments (Spec §12.6). */
+/** Adds what an auditor needs to notes: clients' names, the whole ticket, and at its end its receipt and arguments (Spec §12.6). */
 export class NoteDetails {
   private failures = 0;
   private readonly operators = new Map<string, string>();
@@ -70,8 +73,23 @@ export class NoteDetails {
     }
   }
 
+  /** Returns the names of all clients and operators. It omits the clients if the members do not respond. */
+  async allNames(): Promise<string[]> {
+    const { client, follower, logger } = this.options;
+    const clients = supports(follower.epochs.newest.table, 'admittedClients')
+      ? await client.clients.list({}, LIST_CALL).catch((error: unknown) => {
+          logger.warn({ reason: errorMessage(error) }, 'could not read the names of the clients');
+          return [];
+        })
+      : [];
+    const names = clients.flatMap(({ party, name, person = name }) =>
+      [name, person].map((each) => fullName({ party, name: each })),
+    );
+    return [...names, ...this.operatorNames().values()];
+  }
+
   private async fetchDetails(drafts: readonly Draft[]): Promise<TicketNote[]> {
-    const tickets = drafts.map(({ change }) => finishedIn(change));
+    const tickets = drafts.map(({ change }) => listedIn(change));
     const ids = drafts.map(({ note }, at) => idsIn(note, tickets[at]));
     const [known, receipts] = await Promise.all([
       this.namesOf([...new Set(ids.flat())]),
@@ -124,7 +142,10 @@ export class NoteDetails {
 
   private async receiptOf(ticket: Ticket): Promise<Record<string, unknown>> {
     const { swarmId, client, follower } = this.options;
-    const receipt = await this.optional(`the receipt of ticket ${ticket.id}`, client.tickets.receipt(ticket, CALL));
+    // The signed receipt of a started ticket permits its action, so it does not belong in a log.
+    const receipt = isFinal(ticket.state)
+      ? await this.optional(`the receipt of ticket ${ticket.id}`, client.tickets.receipt(ticket, CALL))
+      : undefined;
     if (receipt?.ticket.revision !== ticket.revision)
       return { ...ticketReceipt(swarmId, follower.epochs.newest, ticket, []) };
     // A list of tickets is verified with the logger's epoch chain.
@@ -133,7 +154,7 @@ export class NoteDetails {
   }
 
   private async argumentNotes(ticket: Ticket | undefined): Promise<TicketNote[]> {
-    if (ticket?.arguments_bytes === undefined) return [];
+    if (ticket?.arguments_bytes === undefined || !isFinal(ticket.state)) return [];
     const { id } = ticket;
     const whole = await this.optional(`the arguments of ticket ${id}`, this.options.client.tickets.argumentsOf(ticket));
     return (whole?.match(PARTS) ?? []).map((text, part) => ({ about: 'arguments', id, part, text }));

@@ -57,6 +57,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
     asked: 0,
     isOpen: true,
     onAsk: () => 0,
+    repair: jest.fn((): Promise<TicketNote[]> => Promise.resolve([])),
   };
   const [notes, settled, failures]: [TicketNote[], number[], string[]] = [[], [], []];
   const answer = (after: number, node?: string): object => {
@@ -78,6 +79,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
     confirmedEpoch: () => Promise.resolve({ epoch: swarm.epoch }),
     findPlace: () => Promise.resolve(1),
     mayRecord: () => swarm.isOpen,
+    repair: swarm.repair,
     record: (note) => void notes.push(note),
     settle: (revision) => Promise.resolve(void settled.push(revision)),
     onFailed: (reason) => void failures.push(reason),
@@ -105,6 +107,20 @@ it('the audit logger is behind at its start, after a full page, while its log is
     seen.push(feed.isBehind);
   }
   expect(seen).toEqual([true, false, true, false, true, false, true]);
+});
+
+it('the audit logger repairs its open tickets at its start and after a gap, and covers no revision until then', async () => {
+  const { swarm, feed, notes } = begun();
+  const lost = { about: 'lost', id: 2, kind: 'pay', key: null } as const;
+  swarm.repair.mockRejectedValueOnce(new Error('away')).mockResolvedValueOnce([lost]);
+  const covered: boolean[] = [];
+  for (const step of [{}, {}, { revision: 6 }, { compacted: 8, revision: 9 }]) {
+    Object.assign(swarm, step);
+    await feed.pull();
+    covered.push(feed.hasLogged(6), feed.hasLogged(5));
+  }
+  expect(covered).toEqual([false, false, false, true, true, true, true, true]);
+  expect([swarm.repair.mock.calls, notes[2]]).toEqual([[[5], [5], [9]], lost]);
 });
 
 it('the audit logger rejects ticket changes signed in an outdated epoch', async () => {

@@ -12,6 +12,8 @@ export interface TicketFeedOptions extends AttestedPagesOptions {
   readonly details: Pick<NoteDetails, 'complete'>;
   /** Finds the last revision that the log covers. Called once, and only if the swarm's protocol has this part. */
   readonly findPlace: () => Promise<number>;
+  /** Returns the notes that correct the log's open tickets at a revision. Called at the start, and after each gap. */
+  readonly repair?: (revision: number) => Promise<readonly TicketNote[]>;
   /** Returns whether the log currently accepts entries. */
   readonly mayRecord: () => boolean;
   readonly record: (note: TicketNote) => void;
@@ -35,6 +37,9 @@ const FULL_PAGE_BYTES = BOUNDS.answerBytes / 2;
  */
 export class TicketFeed {
   private after: number | undefined;
+  /** The last revision whose entries are on disk. */
+  private settled = -1;
+  private isRepairDue = true;
   private hasCaughtUp = false;
   private readonly pages: AttestedPages;
   /** The same part from protocol 5 on, in which the changes include the audited requests. */
@@ -51,11 +56,34 @@ export class TicketFeed {
     return supports(follower.epochs.newest.table, SOURCES[of].feature) && !(this.hasCaughtUp && mayRecord());
   }
 
+  /** Returns true if the log has all changes up to a revision on disk, or a gap in their place. */
+  hasLogged(revision: number): boolean {
+    return this.settled >= revision && !this.isRepairDue && this.options.mayRecord();
+  }
+
   /**
    * Fetches and logs new changes. Resolves with true if more may be available. Rejects only if the `findPlace` or
    * `settle` callback rejects.
    */
   async pull(): Promise<boolean> {
+    const hasMoved = await this.logNextPage();
+    if (this.after !== undefined) this.settled = this.after;
+    if (this.isRepairDue && this.hasCaughtUp) await this.repair(this.settled);
+    return hasMoved;
+  }
+
+  private async repair(revision: number): Promise<void> {
+    const { repair, mayRecord, record, settle, onFailed } = this.options;
+    const notes = await (repair?.(revision) ?? Promise.resolve([])).catch((error: unknown) =>
+      onFailed(errorMessage(error)),
+    );
+    if (notes === undefined || !mayRecord()) return;
+    for (const note of notes) record(note);
+    if (notes.length > 0) await settle(revision);
+    this.isRepairDue = false;
+  }
+
+  private async logNextPage(): Promise<boolean> {
     const { follower, findPlace, mayRecord, record, settle, onFailed } = this.options;
     const source = SOURCES[this.options.of];
     if (!supports(follower.epochs.newest.table, source.feature) || !mayRecord()) return false;
@@ -68,6 +96,7 @@ export class TicketFeed {
     // copy, which must not be extended.
     if (page === undefined || page.revision <= after || !mayRecord()) return false;
     if (page.after > after) record({ about: source.gap, from: after + 1, through: page.after });
+    this.isRepairDue ||= page.after > after;
     for (const note of page.notes) record(note);
     this.after = page.revision;
     await settle(page.revision);

@@ -44,7 +44,7 @@ export class Pruner {
   /** Logs a deletion of finished tickets, so that a list can report it. Whole days limit the number of such entries. */
   private readonly beforeDeletion = async (entries: readonly EntrySummary[]): Promise<void> => {
     const tickets = entries.filter(({ topic }) => topic === 'voted' || topic === 'unvoted');
-    const newest = tickets.reduce((latest, { time }) => Math.max(latest, time), -1);
+    const newest = tickets.reduce((latest, { time, endedAt, at }) => Math.max(latest, time, endedAt || at), -1);
     if (newest < this.deletedBefore) return;
     this.deletedBefore = (Math.floor(newest / DAY_MS) + 1) * DAY_MS;
     await this.options.record({ about: 'deleted', before: this.deletedBefore });

@@ -23,7 +23,7 @@ import {
   ZERO_DIGEST,
 } from '@concordat/protocol';
 import { type GuardIdentity } from '@concordat/service';
-import { type AdmittedClient, attestedBytes, type Ticket } from '@concordat/shared-state';
+import { type AdmittedClient, attestedBytes, isFinal, type Ticket } from '@concordat/shared-state';
 import { ClientBench, idOf } from '@concordat/shared-state/testing';
 import { AuditLogFiles } from '@concordat/storage';
 import { LogApi, type LoggerPort } from '../api/log-api';
@@ -53,6 +53,8 @@ const silent = (): void => undefined;
 const logger = { info: silent, warn: silent, error: silent };
 const bench = new ClientBench();
 const NAMES = ['ann', 'ann-2', 'bob', 'agent', 'payer'];
+
+const FLAGS = { with_open: true, with_names: false };
 
 export const IDENTITY = {
   nodeId: 'logger',
@@ -101,9 +103,12 @@ export class TicketLog {
       receipt: (ticket: unknown): Promise<TicketReceipt> => Promise.resolve(receiptOf(ticket as Ticket)),
       argumentsOf: (): Promise<string | null> => Promise.resolve(null),
     },
-    clients: { getMany: (ids: readonly string[]) => Promise.resolve(ids.map(clientOf)) },
+    clients: {
+      getMany: (ids: readonly string[]) => Promise.resolve(ids.map(clientOf)),
+      list: () => Promise.resolve(NAMES.flatMap((name) => clientOf(idOf(name)) ?? [])),
+    },
   };
-  private readonly details = new NoteDetails({
+  readonly details = new NoteDetails({
     ...{ swarmId: id, client: this.client, logger },
     follower: { epochs, catchUp: () => Promise.resolve() },
   });
@@ -133,7 +138,8 @@ export class TicketLog {
   async finish(...tickets: readonly Partial<Ticket>[]): Promise<void> {
     const drafts = tickets.map((fields) => {
       const revision = ++this.revision;
-      const value = JSON.stringify({ ...PAID, id: revision, revision, started_at: this.now, ...fields });
+      const times = { started_at: this.now, ended_at: isFinal(fields.state ?? PAID.state) ? this.now : undefined };
+      const value = JSON.stringify({ ...PAID, id: revision, revision, ...times, ...fields });
       const change = { kind: 'ticket', key: 'pay/1', revision, value } as const;
       return { change, note: ticketNoteOf(change) };
     });
@@ -160,13 +166,24 @@ export class TicketLog {
     await pruner.prune({ log: 'logger', witnessed: files.durableSize, now, logTime: now });
   }
 
+  /** Returns the logger's API. By default, the logger has caught up with the members. */
+  api(port: Partial<LoggerPort> = {}): LogApi {
+    const coverage = { catchUp: () => Promise.resolve({ until: this.now, isCurrent: true }) };
+    const parts = { identity: IDENTITY, logName: 'logger', files: this.files, epochs, coverage };
+    return new LogApi({ ...parts, membersNames: () => this.details.allNames(), ...port } as LoggerPort);
+  }
+
   /** Returns the values of a list, as an export contains them. */
-  async list(query: TicketQuery = {}, port: Partial<LoggerPort> = {}): Promise<unknown[]> {
-    const api = new LogApi({ identity: IDENTITY, logName: 'logger', files: this.files, epochs, ...port } as LoggerPort);
-    const size = this.files.durableSize;
+  async list(
+    query: TicketQuery = {},
+    port: Partial<LoggerPort> = {},
+    flags: Partial<typeof FLAGS> = {},
+  ): Promise<unknown[]> {
+    const api = this.api(port);
     const values: unknown[] = [];
-    for (let from = 0; from < size;) {
-      const { page, entries, ...header } = await api.tickets({ ...query, from, size });
+    for (let from = 0, size: number | undefined; from !== size;) {
+      const { page, entries, ...header } = await api.tickets({ ...query, ...FLAGS, ...flags, from, size });
+      size = header.head?.value.size;
       values.push(...(from === 0 ? [{ format: TICKET_LIST_FORMAT, ...header }] : []), page, ...entries);
       from = page.value.next;
     }

@@ -25,7 +25,7 @@ export function classOf(event: AnyEvent): EntryClass {
   if (event.kind === 'decision') return 'routine';
   if (event.kind === 'proof') return 'evidence';
   const { about } = fieldsOf(event.note);
-  if (about === 'ticket' || about === 'arguments') return 'ticket';
+  if (about === 'ticket' || about === 'arguments' || about === 'lost') return 'ticket';
   // Routine traffic can cause any number of gaps, so they must not share a class with tickets or changes.
   if (event.kind === 'gap' || about === 'gap' || about === 'change-gap' || about === 'deleted') return 'report';
   const { operator, action } = contentOf(event);

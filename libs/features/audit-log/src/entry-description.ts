@@ -41,6 +41,11 @@ function describeTicketNote(note: TicketNote, clients: Names, describeChange: De
   if (note.about === 'arguments') return { about: 'ticket', what: `part ${note.part} of the arguments of ${note.id}` };
   if (note.about === 'deleted')
     return { about: 'retention', what: `finished tickets from before ${new Date(note.before).toJSON()} were deleted` };
+  if (note.about === 'lost')
+    return {
+      about: 'gap',
+      what: `ticket ${note.id} (${note.kind}${note.key === null ? '' : ` ${JSON.stringify(note.key)}`}) may have run, and its outcome is missing`,
+    };
   if ('through' in note)
     return {
       about: 'gap',

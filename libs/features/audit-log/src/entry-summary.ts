@@ -1,21 +1,23 @@
 import type { LogEntry } from './entry';
 import { classOf, type EntryClass } from './entry-class';
 import { type EntryKind, termsOf } from './entry-terms';
-import { type FinishedTicket, finishedTicketIn } from './finished-ticket';
+import { type FinishedTicket, finishedTicketIn, isRunning, runningTicketIn } from './finished-ticket';
 import { termHash } from './term-hash';
 
 /**
- * What an entry means to an auditor: a finished ticket that is `voted` on or `unvoted`, its large `arguments`, the `loss`
- * of tickets or changes, or a change of access by one `party`.
+ * What an entry means to an auditor: a finished ticket that is `voted` on or `unvoted`, its large `arguments`, a ticket
+ * that is `running` or unsure, the `loss` of tickets or changes, or a change of access by one `party`.
  */
-export type Topic = 'voted' | 'unvoted' | 'arguments' | 'loss' | 'party' | 'other';
+export type Topic = 'voted' | 'unvoted' | 'arguments' | 'running' | 'loss' | 'party' | 'other';
 
 /** The properties by which an entry is retained and searched. */
 export interface EntrySummary extends Pick<LogEntry, 'index' | 'at' | 'critical'> {
   readonly entryClass: EntryClass;
   readonly topic: Topic;
-  /** The time of a finished ticket, or the latest time that a loss may affect. Otherwise 0. */
+  /** The time of a finished or running ticket, or the latest time that a loss may affect. Otherwise 0. */
   readonly time: number;
+  /** The time at which a finished ticket ended, if the members have recorded it. Otherwise 0. */
+  readonly endedAt: number;
   readonly kind: EntryKind;
   /** The id of the entry's ticket, or 0. */
   readonly ticket: number;
@@ -26,11 +28,14 @@ export interface EntrySummary extends Pick<LogEntry, 'index' | 'at' | 'critical'
 }
 
 function topicOf(entry: LogEntry, finished: FinishedTicket | undefined): readonly [Topic, number] {
-  const { about, party, before } = entry.event.kind === 'note' ? entry.event.note : ({} as Record<string, unknown>);
-  if (about === 'gap' || about === 'change-gap' || about === 'restore') return ['loss', entry.at];
+  const { about, party, before, state } =
+    entry.event.kind === 'note' ? entry.event.note : ({} as Record<string, unknown>);
+  if (about === 'gap' || about === 'change-gap' || about === 'restore' || about === 'lost') return ['loss', entry.at];
   if (about === 'deleted') return ['loss', Number(before) - 1];
   if (about === 'arguments') return ['arguments', 0];
   if (about === 'access' && party !== null) return ['party', 0];
+  const running = about === 'ticket' && isRunning(String(state)) ? runningTicketIn(entry) : undefined;
+  if (running !== undefined) return ['running', running.time];
   if (finished === undefined) return ['other', 0];
   const { approved_by: approvals, rejected_by: rejections } = finished.note;
   return [approvals.length + rejections.length > 0 ? 'voted' : 'unvoted', finished.time];
@@ -49,5 +54,6 @@ export function summaryOf(entry: LogEntry): EntrySummary {
     ...persons.map((person) => termHash('person', person)),
     ...causes.map((cause) => termHash('cause', cause)),
   ]);
-  return { index, at, critical, entryClass: classOf(event), topic, time, kind, ticket, key, tags: [...tags] };
+  const endedAt = finished?.ticket?.ended_at ?? 0;
+  return { index, at, critical, entryClass: classOf(event), topic, time, endedAt, kind, ticket, key, tags: [...tags] };
 }

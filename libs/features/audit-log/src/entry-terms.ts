@@ -97,5 +97,6 @@ export function termsOf(entry: LogEntry, finished: FinishedTicket | undefined): 
   if (about === undefined) return guardTerms(event);
   if (about === 'ticket') return ticketTerms(event.note, finished);
   if (about === 'arguments') return { ...NO_TERMS, kind: 'arguments', ticket: Number(id) };
+  if (about === 'lost') return { ...NO_TERMS, kind: 'gap', ticket: Number(id) };
   return GAPS.has(about) ? { ...NO_TERMS, kind: 'gap' } : changeTerms(event.note);
 }

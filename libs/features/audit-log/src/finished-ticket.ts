@@ -2,19 +2,36 @@ import { isFinal, type Ticket, type TicketState } from '@concordat/shared-state'
 import type { LogEntry } from './entry';
 import { type TicketNote, ticketNoteIn } from './ticket-note';
 
-/** The entry of a ticket's last change. */
-export interface FinishedTicket {
+/** The entry of a ticket's change. */
+export interface LoggedTicket {
   readonly note: Extract<TicketNote, { about: 'ticket' }>;
-  /** The ticket in the note's receipt, unverified. Releases before 0.5.0 logged no receipt. */
+  /** The ticket in the note's receipt, unverified. Finished tickets have one since 0.5.0, and running ones since 0.6.0. */
   readonly ticket: Ticket | undefined;
   /** When the ticket started, or else when it was requested. Without a receipt, it is the time of the entry. */
   readonly time: number;
 }
 
-/** Returns the finished ticket that an entry records, or undefined for any other entry. */
-export function finishedTicketIn({ event, at }: LogEntry): FinishedTicket | undefined {
+/** The entry of a ticket's last change. */
+export interface FinishedTicket extends LoggedTicket {
+  /** When the ticket ended. Before protocol 6, it is the time of the entry. */
+  readonly endedAt: number;
+}
+
+/** Returns true for the open states in which a ticket's action may have run. */
+export const isRunning = (state: string): boolean => state === 'started' || state === 'unsure';
+
+function ticketIn({ event, at }: LogEntry, hasState: (state: TicketState) => boolean): LoggedTicket | undefined {
   const note = ticketNoteIn(event);
-  if (note?.about !== 'ticket' || !isFinal(note.state as TicketState)) return undefined;
+  if (note?.about !== 'ticket' || !hasState(note.state as TicketState)) return undefined;
   const ticket = note.receipt?.['ticket'] as Ticket | undefined;
   return { note, ticket, time: ticket?.started_at ?? ticket?.asked_at ?? at };
 }
+
+/** Returns the finished ticket that an entry records, or undefined for any other entry. */
+export function finishedTicketIn(entry: LogEntry): FinishedTicket | undefined {
+  const logged = ticketIn(entry, isFinal);
+  return logged && { ...logged, endedAt: logged.ticket?.ended_at ?? entry.at };
+}
+
+/** Returns the started or unsure ticket that an entry records, or undefined for any other entry. */
+export const runningTicketIn = (entry: LogEntry): LoggedTicket | undefined => ticketIn(entry, isRunning);

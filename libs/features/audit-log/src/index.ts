@@ -34,7 +34,24 @@ export { describeEvent, type EntryDescription } from './entry-description';
 export { type EntryTerms, termsOf } from './entry-terms';
 export { responseIn, threatIn } from './guard-notes';
 export { type LogQuery, matchesQuery, SEARCHED_KINDS, summaryFilter, ticketTermsFilter } from './log-query';
-export { type FinishedTicket, finishedTicketIn } from './finished-ticket';
-export { signedTicketPage, type TicketPage } from './ticket-page';
-export { isSelected, mayBeSelected, type TicketQuery } from './ticket-query';
+export {
+  type FinishedTicket,
+  finishedTicketIn,
+  isRunning,
+  type LoggedTicket,
+  runningTicketIn,
+} from './finished-ticket';
+export { namesIn, namesInQuery, unknownNameIn, unknownNameText } from './known-names';
+export { changesOpenTickets, openTicketsAfter, timeProvenBy } from './open-tickets';
+export { LISTED_NAMES_MAX, signedTicketPage, type TicketPage } from './ticket-page';
+export {
+  isCarried,
+  isInPeriod,
+  isSelected,
+  type ListedAs,
+  listedAs,
+  mayBeCarried,
+  mayBeSelected,
+  type TicketQuery,
+} from './ticket-query';
 export { ChainVerifier, validateAgainstHeads, verifyLog, type KnownHeads } from './verify';

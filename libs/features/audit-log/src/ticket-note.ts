@@ -31,6 +31,8 @@ const ticketNoteShape = variants('about', {
   },
   /** One part of the large arguments of the finished ticket `id`. The parts directly precede that ticket's entry. */
   arguments: { id: integer(1), part: integer(0), text: text(ENTRY_BYTES_MAX) },
+  /** A ticket was started or unsure before a gap, and the members have deleted it since. */
+  lost: { id: integer(1), kind: name, key: orNull(text(ENTRY_BYTES_MAX)) },
   /** The logger has deleted finished tickets whose time is before `before`. */
   deleted: { before: integer(0) },
   /**
@@ -73,7 +75,7 @@ const DETAILS = {
   names: nameTable,
   /** The owners of those among them that are a person's further devices. */
   persons: nameTable,
-  /** A finished ticket as a whole, with the members' signatures (Spec §15.8). It has none if they were unavailable. */
+  /** The whole ticket (Spec §15.8). It has the members' signatures if it is finished, and if they were available. */
   receipt: anyObject,
   /** The number of entries with the ticket's large arguments. */
   parts: integer(1, 256),
@@ -85,6 +87,8 @@ export type TicketNote = Shaped<typeof ticketNoteShape> &
   Shaped<typeof detailsShape> & {
     /** Present if operators settled the ticket before its receipt had expired in log time. */
     readonly settled_early?: true;
+    /** Present if the logger read the ticket from the members' state, and not in order from their history. */
+    readonly recovered?: true;
   };
 
 /**
@@ -112,12 +116,13 @@ export const ticketEvent = (note: TicketNote): LogEvent => ({
 export function ticketNoteIn(event: { readonly kind: string; readonly note?: unknown }): TicketNote | undefined {
   if (event.kind !== 'note') return undefined;
   try {
-    const { settled_early, names, persons, receipt, parts, ...required } = anyObject(event.note, 'note');
+    const { settled_early, recovered, names, persons, receipt, parts, ...required } = anyObject(event.note, 'note');
     const details = Object.entries({ names, persons, receipt, parts }).filter(([, value]) => value !== undefined);
     return {
       ...ticketNoteShape(required, 'note'),
       ...detailsShape(Object.fromEntries(details), 'note'),
       ...(settled_early === true && { settled_early }),
+      ...(recovered === true && { recovered }),
     };
   } catch (error) {
     if (error instanceof ShapeError) return undefined;

@@ -1,5 +1,8 @@
-import { flag, hex, integer, listOf, recordWith, type Shaped, signedShape } from '@concordat/guards';
+import { flag, hex, integer, listOf, recordWith, type Shaped, signedShape, text } from '@concordat/guards';
 import { queryShape } from './ticket-query';
+
+/** A list has the known names only if there are at most this many. */
+export const LISTED_NAMES_MAX = 4_096;
 
 const pageShape = recordWith(
   {
@@ -17,6 +20,14 @@ const pageShape = recordWith(
     behind: flag,
     /** The period starts before this time, until which a release before 0.5.0 wrote the log. */
     upgraded_at: integer(1),
+    /** When the list was made. Only a list that has this field names open tickets, and those of earlier periods. */
+    made_at: integer(0),
+    /** The log had all changes of tickets from before this time, apart from its gaps. */
+    covers_until: integer(0),
+    /** The time of the newest ticket, if a wrong date has put it after `made_at`. */
+    ahead_until: integer(0),
+    /** The names that the logger knew, with or without tickets. */
+    names: listOf(text(256), LISTED_NAMES_MAX),
   },
 );
 /**

@@ -1,7 +1,7 @@
 import { integer, recordWith, type Shaped, text } from '@concordat/guards';
 import type { LogEntry } from './entry';
 import { type EntrySummary, summaryOf } from './entry-summary';
-import { type FinishedTicket, finishedTicketIn } from './finished-ticket';
+import { type FinishedTicket, finishedTicketIn, type LoggedTicket, runningTicketIn } from './finished-ticket';
 import { ticketNoteIn } from './ticket-note';
 
 const term = text(512);
@@ -32,7 +32,20 @@ export function mayBeSelected({ topic, time }: EntrySummary, query: TicketQuery)
   return time < until && (topic === 'voted' || (topic === 'unvoted' && approver === undefined));
 }
 
-function matches({ note, ticket }: FinishedTicket, { kind, key, approver, agent }: TicketQuery): boolean {
+/** Returns true if a time is in the query's period. */
+export const isInPeriod = (time: number, { since = 0, until = Infinity }: TicketQuery): boolean =>
+  time >= since && time < until;
+
+const isEarlier = (time: number, endedAt: number, query: TicketQuery): boolean =>
+  time < (query.since ?? 0) && isInPeriod(endedAt, query);
+
+/** Returns false if an entry's summary already shows that the query does not list it as `open` or `earlier`. */
+export function mayBeCarried({ topic, kind, time, endedAt, at }: EntrySummary, query: TicketQuery): boolean {
+  if (topic === 'running') return time < (query.until ?? Infinity);
+  return kind === 'finished' && isEarlier(time, endedAt || at, query);
+}
+
+function matches({ note, ticket }: LoggedTicket, { kind, key, approver, agent }: TicketQuery): boolean {
   const termsOf = (id: string | null): (string | null | undefined)[] => {
     const names = [note.names?.[id ?? ''], note.persons?.[id ?? '']];
     return [id, ...names, ...names.map((name) => name?.split(/[/:]/)[1])];
@@ -54,4 +67,29 @@ export function isSelected(entry: LogEntry, query: TicketQuery): boolean {
   if (!mayBeSelected(summaryOf(entry), query)) return false;
   const finished = finishedTicketIn(entry);
   return finished === undefined ? ticketNoteIn(entry.event)?.about !== 'change-gap' : matches(finished, query);
+}
+
+/**
+ * How a list names a ticket (Spec §12.8):
+ *
+ * - `finished`: its time is in the period, and it has ended.
+ * - `open`: its time is before the end of the period, and it is still started or unsure.
+ * - `earlier`: its time is before the period, and it ended in the period. An earlier list may have named it as `open`.
+ */
+export type ListedAs = 'finished' | 'open' | 'earlier';
+
+/** Returns how the query lists a ticket if this is its last entry, or undefined if the query does not list it. */
+export function listedAs(logged: LoggedTicket | FinishedTicket, query: TicketQuery): ListedAs | undefined {
+  const { time } = logged;
+  if (!matches(logged, query) || time >= (query.until ?? Infinity)) return undefined;
+  if (!('endedAt' in logged)) return 'open';
+  if (isInPeriod(time, query)) return 'finished';
+  return isEarlier(time, logged.endedAt, query) ? 'earlier' : undefined;
+}
+
+/** Returns true if the query lists the entry's ticket as `open` or `earlier`, provided that it has no later entry. */
+export function isCarried(entry: LogEntry, query: TicketQuery): boolean {
+  const logged = finishedTicketIn(entry) ?? runningTicketIn(entry);
+  const role = logged && listedAs(logged, query);
+  return role === 'open' || role === 'earlier';
 }

@@ -1,4 +1,4 @@
-import { isSelected, type TicketQuery } from '@concordat/audit-log';
+import { type TicketQuery } from '@concordat/audit-log';
 import type { ListedTicket } from '@concordat/client/internal';
 import { CertificateError } from '@concordat/client/verify';
 import { ShapeError } from '@concordat/guards';
@@ -10,7 +10,8 @@ import { type LogTrust } from '../../log/check-log';
 import { ExportBody } from '../../log/export-body';
 import { parseLog, withExport } from '../../log/open-log';
 import { csvFormat, jsonFormat, type ListFormat, tableFormat } from '../../log/tickets/list-formats';
-import { describeList, listWarnings, selectionText } from '../../log/tickets/list-summary';
+import { checkFileNames } from '../../log/tickets/list-names';
+import { describeList, listVerdict, listWarnings, selectionText } from '../../log/tickets/list-summary';
 import {
   type CheckedList,
   checkList,
@@ -20,6 +21,7 @@ import {
   parsedValues,
 } from '../../log/tickets/ticket-list';
 import { rowOf } from '../../log/tickets/ticket-row';
+import { ticketsInList } from '../../log/tickets/tickets-in-list';
 import { ticketsInLog } from '../../log/tickets/tickets-in-log';
 import { type Session } from '../../session';
 import { loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
@@ -34,7 +36,7 @@ interface Listing {
   readonly query: TicketQuery;
   readonly options: TicketsOptions;
   readonly session: Session;
-  readonly take: (ticket: ListedTicket) => void;
+  readonly take: (ticket: ListedTicket, period: TicketQuery) => void;
 }
 
 /** Registers `concordat audit log tickets`. */
@@ -42,7 +44,7 @@ export function registerLogTickets(log: Command, session: Session): void {
   verifyingCommand(
     log,
     'tickets',
-    'List and verify finished tickets, with their arguments and the names of their approvers. Exits with 1 if the list is invalid.',
+    'List and verify the tickets of a period, with their arguments and votes. Also names those that are still running or unsure. Exits with 1 if the list is invalid.',
   )
     .argument('[file]', 'exported list or log (default: ask the memory logger)')
     .option('--since <date>', 'first day in UTC, such as 2027-01-01, or a time with a zone', dayOrTime(0))
@@ -86,13 +88,13 @@ async function listOfLogger({ query, options, session, take }: Listing): Promise
   let header = '';
   try {
     const checked = await checkList(
-      fetchedValues(logger, query),
+      fetchedValues(logger, query, body !== undefined),
       trust,
       () => logger,
       (value, ticket) => {
         if (header === '') header = JSON.stringify(value);
         else body?.add(JSON.stringify(value));
-        if (ticket !== undefined) take(ticket);
+        if (ticket !== undefined) take(ticket, query);
       },
     );
     body?.save(header);
@@ -106,35 +108,33 @@ async function listOfFile(file: string, { query, options, session, take }: Listi
   if (options.export !== undefined)
     throw usageError('only the memory logger can sign a new list: omit the file, or --export.');
   const trust = await trustOf(options, session);
-  return withExport(file, async (first, rest) => {
-    if (!isTicketList(first)) return ticketsInLog(parseLog(file, first, rest), trust, query, take);
-    let count = 0;
-    const checked = await checkList(
-      parsedValues(first, rest),
-      trust,
-      () => loggerOf(options, session),
-      (_, ticket) => {
-        if (ticket === undefined || !isSelected(ticket.entry, query)) return;
-        take(ticket);
-        count++;
-      },
-    );
-    const selection = selectionText(checked.query);
-    if (selection !== '') session.output.warning(`the file has only a selection of the tickets: ${selection}.`);
-    return { ...checked, count };
-  });
+  const { known, ...checked } = await withExport(file, (first, rest) =>
+    isTicketList(first)
+      ? ticketsInList(parsedValues(first, rest), trust, () => loggerOf(options, session), query, take)
+      : ticketsInLog(parseLog(file, first, rest), trust, query, take),
+  );
+  const unknownName = checkFileNames(query, known);
+  if (unknownName !== undefined) session.output.warning(unknownName);
+  const selection = checked.requested === undefined ? '' : selectionText(checked.query);
+  if (selection !== '') session.output.warning(`the file has only a selection of the tickets: ${selection}.`);
+  return checked;
 }
 
 async function list(file: string | undefined, options: TicketsOptions, session: Session): Promise<ExitCode> {
   const format = formatOf(options, session);
-  const listing: Listing = { query: queryOf(options), options, session, take: (ticket) => format.add(rowOf(ticket)) };
+  const listing: Listing = {
+    query: queryOf(options),
+    options,
+    session,
+    take: (ticket, period) => format.add(rowOf(ticket), period),
+  };
   const checked = await (file === undefined ? listOfLogger(listing) : listOfFile(file, listing)).catch(
     (thrown: unknown) => {
       throw new CliError(EXIT.no, 'INVALID_LIST', `the list of tickets is invalid: ${reasonOf(thrown)}.`);
     },
   );
   format.end(checked);
-  for (const warning of listWarnings(checked)) session.output.warning(warning);
+  for (const warning of listWarnings(checked, (file ?? options.export) !== undefined)) session.output.warning(warning);
   return EXIT.done;
 }
 
@@ -152,7 +152,7 @@ export async function verifyTicketList(
     output.result({ holds: false, reason: checked }, () => `The list of tickets is invalid: ${cellText(checked)}.`);
     return EXIT.no;
   }
-  output.result(checked, () => describeList(checked));
-  for (const warning of listWarnings(checked)) output.warning(warning);
+  output.result(listVerdict(checked), () => describeList(checked));
+  for (const warning of listWarnings(checked, true)) output.warning(warning);
   return EXIT.done;
 }

@@ -1,14 +1,19 @@
-import { type TicketListProof } from '@concordat/client/internal';
+import { isInPeriod, type ListedAs, type TicketQuery } from '@concordat/audit-log';
 import { withLabel } from '@concordat/shared-state/display-names';
 import { renderTable, shortened } from '@concordat/tooling';
 import { type Output } from '../../output/output';
 import { type Cell, CSV_START, csvRow } from './csv';
-import { type Participant, type RowVote, type TicketRow } from './ticket-row';
+import { listVerdict } from './list-summary';
+import { type CheckedList } from './ticket-list';
+import { withinList } from './tickets-in-list';
+import { type Participant, rowOf, type RowVote, type TicketRow } from './ticket-row';
 
 /** Prints a list whose rows need not fit into memory. */
 export interface ListFormat {
-  add(row: TicketRow): void;
-  end(proof: TicketListProof): void;
+  /** Adds a finished ticket of the period. */
+  add(row: TicketRow, period: TicketQuery): void;
+  /** Adds the list's open and earlier tickets, and ends the output. */
+  end(list: CheckedList): void;
 }
 
 /** A table shows this many of the last tickets. */
@@ -27,13 +32,16 @@ const voters = ({ votes }: TicketRow, approve: boolean, text = voterText): strin
     .map(text)
     .join(', ');
 
-const COLUMNS: Readonly<Record<string, (row: TicketRow) => Cell>> = {
+type Column = (row: TicketRow, listedAs: ListedAs, period: TicketQuery) => Cell;
+
+const COLUMNS: Readonly<Record<string, Column>> = {
   ticket: (row) => row.id,
   time: (row) => new Date(row.time),
   kind: (row) => row.kind,
   key: (row) => row.key,
   state: (row) => row.state,
-  cost: (row) => row.cost,
+  // An earlier list may have the same cost, and a sum over several lists must not count it twice.
+  cost: (row, listedAs) => (listedAs === 'earlier' ? null : row.cost),
   cost_max: (row) => row.cost_max,
   requester: (row) => nameOf(row.requester),
   approved_by: (row) => voters(row, true),
@@ -53,17 +61,29 @@ const COLUMNS: Readonly<Record<string, (row: TicketRow) => Cell>> = {
   digest: (row) => row.digest,
   signed_by: (row) => (row.receipt === null ? 'logger' : 'members'),
   entry: (row) => row.entry,
+  listed_as: (_, listedAs) => listedAs,
+  ended_at: (row) => (row.ended_at === null ? null : new Date(row.ended_at)),
+  cost_in_period: (row, _, period) =>
+    row.ended_at !== null && isInPeriod(Date.parse(row.ended_at), period) ? row.cost : null,
+  vote_times: ({ votes }) =>
+    votes.flatMap(({ key, time }) => (time === null ? [] : [`${nameOf(key)}: ${time}`])).join(', '),
 };
 
 /** Prints CSV with a header row. */
 export function csvFormat({ surroundings }: Output): ListFormat {
   let start = `${CSV_START}${Object.keys(COLUMNS).join()}\r\n`;
+  const print = (...values: Parameters<Column>): void => {
+    surroundings.out(start + csvRow(Object.values(COLUMNS).map((column) => column(...values))));
+    start = '';
+  };
   return {
-    add(row) {
-      surroundings.out(start + csvRow(Object.values(COLUMNS).map((column) => column(row))));
-      start = '';
+    add: (row, period) => print(row, 'finished', period),
+    end({ open, earlier, query, requested = {} }) {
+      const period = withinList(requested, query);
+      for (const ticket of open) print(rowOf(ticket), 'open', period);
+      for (const ticket of earlier) print(rowOf(ticket), 'earlier', period);
+      surroundings.out(start);
     },
-    end: () => surroundings.out(start),
   };
 }
 
@@ -76,8 +96,8 @@ export function jsonFormat(output: Output): ListFormat {
       print((start || ',') + JSON.stringify(row));
       start = '';
     },
-    end(proof) {
-      print(`${start}],${JSON.stringify(proof).slice(1)}`);
+    end(list) {
+      print(`${start}],${JSON.stringify(listVerdict(list)).slice(1)}`);
       output.surroundings.out('\n');
     },
   };
@@ -88,21 +108,47 @@ function votesText(row: TicketRow): string {
   return [voters(row, true) || 'nobody', ...(rejected === '' ? [] : [`rejected by ${rejected}`])].join('; ');
 }
 
-/** Prints a table for people. */
+const minuteOf = (time: string): string => time.slice(0, 16).replace('T', ' ');
+
+/** Returns the times of the votes in the order of their names. It omits the date if that is the ticket's. */
+function voteTimes({ votes, time: ticketTime }: TicketRow): string | null {
+  if (votes.every(({ time }) => time === null)) return null;
+  return votes
+    .toSorted((a, b) => Number(b.approve) - Number(a.approve))
+    .map(({ time }) => (time === null ? '-' : minuteOf(time).replace(`${ticketTime.slice(0, 10)} `, '')))
+    .join(', ');
+}
+
+const HEAD = ['ticket', 'time (UTC)', 'kind', 'key', 'state', 'cost', 'agent', 'approved by', 'arguments', 'voted at'];
+
+function cellsOf(row: TicketRow): unknown[] {
+  const { id, time, kind, key, state, cost, requester, arguments: text } = row;
+  const cells = [id, minuteOf(time), kind, key && shortened(key, 24), state, cost];
+  return [...cells, nameOf(requester), votesText(row), text && shortened(text, 48), voteTimes(row)];
+}
+
+/** Prints tables for people: one of the finished tickets, and one each of the open and the earlier ones. */
 export function tableFormat(output: Output): ListFormat {
-  const head = ['ticket', 'time (UTC)', 'kind', 'key', 'state', 'cost', 'agent', 'approved by', 'arguments'];
   const rows: unknown[][] = [];
+  const print = (caption: string, shown: readonly unknown[][], count: number): void => {
+    output.surroundings.out(`${caption}${renderTable(HEAD, shown)}\n`);
+    if (count > shown.length)
+      output.warning(`the table shows the last ${shown.length} of ${count} tickets: --csv and --json show all.`);
+  };
   return {
     add(row) {
-      const { id, time, kind, key, state, cost, requester, arguments: text } = row;
-      const cells = [id, time.slice(0, 16).replace('T', ' '), kind, key && shortened(key, 24), state, cost];
-      rows.push([...cells, nameOf(requester), votesText(row), text && shortened(text, 48)]);
+      rows.push(cellsOf(row));
       if (rows.length > TABLE_ROWS_MAX) rows.shift();
     },
-    end({ count }) {
-      output.surroundings.out(`${count === 0 ? 'No finished ticket matches.' : renderTable(head, rows)}\n`);
-      if (count > rows.length)
-        output.warning(`the table shows the last ${rows.length} of ${count} tickets: --csv and --json show all.`);
+    end({ count, open, earlier }) {
+      if (count > 0) print('', rows, count);
+      else output.surroundings.out(`No finished ticket ${earlier.length > 0 ? 'of this period ' : ''}matches.\n`);
+      for (const [caption, tickets] of [
+        ['Still open', open],
+        ['From earlier periods, ended in this one', earlier],
+      ] as const)
+        if (tickets.length > 0)
+          print(`\n${caption}:\n`, tickets.slice(-TABLE_ROWS_MAX).map(rowOf).map(cellsOf), tickets.length);
     },
   };
 }

@@ -1,11 +1,37 @@
 import { type LogEntry, ticketNoteIn, type TicketQuery } from '@concordat/audit-log';
+import { type ListedTicket } from '@concordat/client/internal';
 import { cellText, renderFields } from '@concordat/tooling';
 import { describeEntry } from '../entry-description';
+import { coverageOf, coverageWarnings, timeText } from './list-coverage';
 import { type CheckedList } from './ticket-list';
+import { rowOf } from './ticket-row';
 
 const GAPS_SHOWN = 5;
 
-const timeText = (time: number): string => new Date(time).toJSON();
+const TICKETS_SHOWN = 5;
+
+function ticketText(ticket: ListedTicket): string {
+  const { id, kind, key, state } = rowOf(ticket);
+  return cellText(`${id} (${kind} ${key === null ? 'with an unknown key' : JSON.stringify(key)}, ${state})`);
+}
+
+function ticketsText(tickets: readonly ListedTicket[]): string {
+  const more = tickets.length - TICKETS_SHOWN;
+  return tickets.slice(0, TICKETS_SHOWN).map(ticketText).join(', ') + (more > 0 ? `, and ${more} more` : '');
+}
+
+function carriedWarnings({ open, earlier }: CheckedList): string[] {
+  const warnings: string[] = [];
+  if (open.length > 0)
+    warnings.push(
+      `these tickets may have run, and were still open: ${ticketsText(open)}. The list of the period in which a ticket ends has its outcome.`,
+    );
+  if (earlier.length > 0)
+    warnings.push(
+      `these tickets of earlier periods ended in this one: ${ticketsText(earlier)}. Count each once: an earlier list also names it if it had started.`,
+    );
+  return warnings;
+}
 
 function deletedBefore({ event }: LogEntry): number {
   const note = ticketNoteIn(event);
@@ -13,12 +39,13 @@ function deletedBefore({ event }: LogEntry): number {
 }
 
 /** Returns the reasons why a valid list may be incomplete, or is only partly signed by members. */
-export function listWarnings({ gaps, unsigned, oldest, behind, upgraded_at: upgradedAt }: CheckedList): string[] {
+export function listWarnings(list: CheckedList, isStored = false): string[] {
+  const { gaps, unsigned, oldest, upgraded_at: upgradedAt } = list;
   const before = gaps.reduce((latest, gap) => Math.max(latest, deletedBefore(gap)), 0);
   const missed = gaps.filter((gap) => deletedBefore(gap) === 0);
   const warnings = missed
     .slice(0, GAPS_SHOWN)
-    .map((gap) => `the log has a gap before ${timeText(gap.at)}: ${describeEntry(gap).what}.`);
+    .map((gap) => `the log has a gap before ${timeText(gap.at)}: ${cellText(describeEntry(gap).what)}.`);
   if (missed.length > GAPS_SHOWN) warnings.push(`the log has ${missed.length} gaps in total: --json shows all.`);
   if (before > 0)
     warnings.push(
@@ -32,10 +59,8 @@ export function listWarnings({ gaps, unsigned, oldest, behind, upgraded_at: upgr
     warnings.push(
       `nothing proves that the file has all tickets before entry ${oldest}: only a list from \`concordat audit log tickets --export\` shows a removal.`,
     );
-  if (behind === true)
-    warnings.push('the list may lack the newest tickets, because the logger had not caught up with the members.');
   if (unsigned > 0) warnings.push(`${unsigned} of the tickets were logged without the members' receipt.`);
-  return warnings;
+  return [...warnings, ...coverageWarnings(list, isStored), ...carriedWarnings(list)];
 }
 
 /** Describes a query for people. */
@@ -44,11 +69,39 @@ export const selectionText = (query: TicketQuery): string =>
     .map(([name, value]) => `${name} ${typeof value === 'number' ? timeText(value) : cellText(value)}`)
     .join(', ');
 
+/** Returns the verdict on a valid list as JSON. `open` and `earlier` are null if the list does not state them. */
+export function listVerdict(list: CheckedList): object {
+  const { open, earlier, names: _names, requested: _requested, ...proof } = list;
+  const coverage = coverageOf(list);
+  const isStated = coverage.covers_until !== null;
+  return {
+    ...proof,
+    ...coverage,
+    open: isStated ? open.map(rowOf) : null,
+    earlier: isStated || earlier.length > 0 ? earlier.map(rowOf) : null,
+  };
+}
+
+function headline(list: CheckedList): string {
+  const { covers_until: end, covers_period: isCovered } = coverageOf(list);
+  if (end === null || isCovered) return 'The list of tickets is valid.';
+  return end === 0
+    ? 'The list of tickets is valid, but may be incomplete.'
+    : `The list of tickets is valid, but covers only the time before ${timeText(end)}.`;
+}
+
 /** Describes a valid list for people. */
-export function describeList({ log, size, root, query, count, witnessed }: CheckedList): string {
-  return `The list of tickets is valid.\n${renderFields([
+export function describeList(list: CheckedList): string {
+  const { log, size, root, query, count, open, earlier, witnessed } = list;
+  const { made_at: madeAt, covers_until: end } = coverageOf(list);
+  const unknown = 'not stated by release 0.5.0';
+  return `${headline(list)}\n${renderFields([
     ['tickets', count],
-    ['selection', selectionText(query) || 'all finished tickets'],
+    ...open.map((ticket) => ['still open', ticketText(ticket)] as const),
+    ...earlier.map((ticket) => ['from earlier', ticketText(ticket)] as const),
+    ['made', madeAt === null ? unknown : timeText(madeAt)],
+    ['covers until', end === null ? unknown : end === 0 ? 'unknown' : timeText(end)],
+    ['selection', selectionText(query) || 'all tickets'],
     ['log', `${log}, with ${size} entries`],
     ['root', root],
     ['witnessed', witnessed === undefined ? 'not checked: specify members with --witness' : `${witnessed} entries`],

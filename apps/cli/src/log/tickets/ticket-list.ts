@@ -1,4 +1,6 @@
+import { type AnswerOf } from '@concordat/api';
 import { type TicketQuery, validateGrowth } from '@concordat/audit-log';
+import { RefusedRequest } from '@concordat/client';
 import {
   type ListedTicket,
   must,
@@ -21,23 +23,45 @@ export interface CheckedList extends TicketListProof {
   readonly witnessed?: number;
   /** In a list from a whole log: the index before which no signature shows that the file is complete. */
   readonly oldest?: number;
+  /** In a selection from an exported list: the reader's query. `query` is that of the list. */
+  readonly requested?: TicketQuery;
+}
+
+type Flags = Readonly<Partial<Record<'with_open' | 'with_names', true>>>;
+
+/** Returns the first page of a list, and the flags that the logger accepts. Release 0.5.0 rejects all of them. */
+async function firstPage(
+  api: HttpApi,
+  query: TicketQuery,
+  flags: Flags,
+): Promise<[AnswerOf<'list_log_tickets'>, Flags]> {
+  try {
+    return [await withRetries(() => api.call('list_log_tickets', { ...query, ...flags })), flags];
+  } catch (thrown) {
+    const isRejected =
+      thrown instanceof CliError && thrown.cause instanceof RefusedRequest && thrown.cause.status === 400;
+    if (!isRejected || flags.with_open === undefined) throw thrown;
+    return firstPage(api, query, {});
+  }
 }
 
 /** Yields a logger's list. The consumer must verify each value before it takes the next. Rejects with a CliError. */
-export async function* fetchedValues(api: HttpApi, query: TicketQuery): AsyncGenerator {
+export async function* fetchedValues(api: HttpApi, query: TicketQuery, isExport = false): AsyncGenerator {
   const { size, audit_retention_days: days, damage } = await withRetries(() => api.call('get_log_status'));
   if (damage !== null) throw new CliError(EXIT.no, 'LOG_DAMAGED', `the audit log is damaged: ${damage}.`);
   if (days === undefined) throw usageError(`${api.server} cannot list tickets: upgrade that memory logger to 0.5.0.`);
   if (size === 0) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
-  for (let from = 0; from < size;) {
-    const { head, appointment, epochs, page, entries } = await withRetries(() =>
-      api.call('list_log_tickets', { ...query, from, size }),
-    );
-    if (from === 0) yield { format: TICKET_LIST_FORMAT, head, appointment, epochs };
+  const needsNames = isExport || (query.approver ?? query.agent) !== undefined;
+  const [first, flags] = await firstPage(api, query, { with_open: true, ...(needsNames && { with_names: true }) });
+  const { head, appointment, epochs } = first;
+  yield { format: TICKET_LIST_FORMAT, head, appointment, epochs };
+  for (let { page, entries } = first; ;) {
     yield page;
     must(canonicalJson(page.value.query) === canonicalJson(query), 'the logger answered another query');
     yield* entries;
-    from = page.value.next;
+    const rest = { from: page.value.next, size: head?.value.size ?? 0 };
+    if (rest.from >= rest.size) return;
+    ({ page, entries } = await withRetries(() => api.call('list_log_tickets', { ...query, ...flags, ...rest })));
   }
 }
 
@@ -72,7 +96,7 @@ export async function checkList(
   values: ListValues,
   trust: LogTrust,
   logger: () => HttpApi,
-  take?: (value: unknown, ticket: ListedTicket | undefined) => void,
+  take?: (value: unknown, ticket: ListedTicket | undefined, query: TicketQuery) => unknown,
 ): Promise<CheckedList> {
   let check: TicketListCheck | undefined;
   let witnessed: number | undefined;
@@ -80,7 +104,7 @@ export async function checkList(
     const ticket = check?.add(value);
     check ??= new TicketListCheck(value, trust.genesis, primitivesOf(trust.genesis), trust.across);
     if (trust.witnessed !== undefined) witnessed ??= await witnessedSize(check, trust, logger);
-    take?.(value, ticket);
+    take?.(value, ticket, check.query);
   }
   must(check !== undefined, 'the file is empty');
   return { ...check.end(), ...(witnessed !== undefined && { witnessed }) };

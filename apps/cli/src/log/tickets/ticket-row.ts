@@ -14,12 +14,16 @@ export interface RowVote {
   readonly key: Participant;
   readonly label: string;
   readonly reason: string;
+  /** Null if the vote was cast before protocol 6. */
+  readonly time: string | null;
 }
 
-/** A finished ticket as `concordat audit log tickets --json` prints it. Null marks what is private or was not logged. */
+/** A ticket as `concordat audit log tickets --json` prints it. Null marks what is private or was not logged. */
 export interface TicketRow {
   readonly id: number;
   readonly time: string;
+  /** When the ticket ended, or before protocol 6 when its end was logged. Null if it is open. */
+  readonly ended_at: string | null;
   readonly kind: string;
   readonly key: string | null;
   readonly state: string;
@@ -41,6 +45,8 @@ export interface TicketRow {
   readonly receipt: object | null;
 }
 
+const isoTime = (time: number | undefined): string | null => (time === undefined ? null : new Date(time).toISOString());
+
 function votesOf({ note, ticket }: ListedTicket): readonly TicketVote[] {
   const voteOf = (approve: boolean) => (voter: string) => ({ voter, approve, name: '', reason: '' });
   return ticket?.votes ?? [...note.approved_by.map(voteOf(true)), ...note.rejected_by.map(voteOf(false))];
@@ -55,6 +61,7 @@ export function rowOf(listed: ListedTicket): TicketRow {
   return {
     id: source.id,
     time: new Date(listed.time).toISOString(),
+    ended_at: isoTime(listed.endedAt),
     kind: source.kind,
     key,
     state: source.state,
@@ -67,6 +74,7 @@ export function rowOf(listed: ListedTicket): TicketRow {
       key: named(vote.key ?? vote.voter),
       label: vote.name,
       reason: vote.reason,
+      time: isoTime(vote.at),
     })),
     executor: source.executor === null ? null : named(source.executor),
     ended_by: source.ended_by === null ? null : named(source.ended_by),

@@ -1,8 +1,10 @@
-import { type LogEntry, type TicketQuery } from '@concordat/audit-log';
+import { type LogEntry, namesIn, summaryOf, type TicketQuery, timeProvenBy } from '@concordat/audit-log';
 import { type ListedTicket, LoggedTickets, provenEpochs } from '@concordat/client/internal';
+import { namedOperators } from '@concordat/protocol';
 import { primitivesOf } from '@concordat/tooling';
 import { FileCheck, type LogTrust } from '../check-log';
 import { type OpenLog } from '../open-log';
+import { type FileNames } from './list-names';
 import { type CheckedList } from './ticket-list';
 
 /** Lists the tickets in an export of a whole log, which may be all that is left of a swarm. Throws like a FileCheck. */
@@ -10,20 +12,27 @@ export function ticketsInLog(
   { header, items }: OpenLog,
   trust: LogTrust,
   query: TicketQuery,
-  take: (ticket: ListedTicket) => void,
-): CheckedList {
+  take: (ticket: ListedTicket, period: TicketQuery) => void,
+): CheckedList & { readonly known: FileNames } {
   const { genesis, across } = trust;
   const primitives = primitivesOf(genesis);
   const check = new FileCheck(header, trust);
-  const tickets = new LoggedTickets(
-    genesis,
-    primitives,
-    provenEpochs(genesis, primitives, { chain: header.epochs, ...across }),
-  );
+  const epochs = provenEpochs(genesis, primitives, { chain: header.epochs, ...across });
+  const tickets = new LoggedTickets(genesis, primitives, epochs);
+  const names = new Set(epochs.all.flatMap(({ table }) => namedOperators(table)).map(({ name }) => `operator:${name}`));
+  let coversUntil = 0;
   for (const item of check.verified(items)) {
-    const ticket = tickets.add(JSON.parse(typeof item === 'string' ? item : item.entry) as LogEntry, query);
-    if (ticket !== undefined) take(ticket);
+    const entry = JSON.parse(typeof item === 'string' ? item : item.entry) as LogEntry;
+    const ticket = tickets.add(entry, query);
+    if (ticket !== undefined) take(ticket, query);
+    for (const name of namesIn(entry)) names.add(name);
+    coversUntil = Math.max(coversUntil, timeProvenBy(summaryOf(entry)));
   }
   const oldest = header.receipts.at(-1)?.value.size;
-  return { ...tickets.proofFor(header.head.value, query), ...(oldest !== undefined && { oldest }) };
+  return {
+    ...tickets.proofFor(header.head.value, query),
+    covers_until: coversUntil,
+    ...(oldest !== undefined && { oldest }),
+    known: { names, areAll: true },
+  };
 }

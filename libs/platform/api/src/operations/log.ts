@@ -184,7 +184,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     errors: [...errors, 'FUTURE_CURSOR'],
   },
   list_log_tickets: {
-    summary: 'Searches the audit log and its archive for finished tickets, and returns one page with its proofs.',
+    summary: 'Searches the audit log and its archive for tickets, and returns one page with its proofs.',
     since: '0.5.0',
     role: 'reader',
     http: 'GET /api/v1/log/tickets',
@@ -198,6 +198,12 @@ export const LOG = topic('Audit log', ['memory-logger'], {
         .default(0)
         .describe('The `next` of the previous page. The last page has `next` equal to `size`.'),
       size: integer(1).optional().describe("The size in the first page's head."),
+      with_open: flag.describe(
+        'Also lists open tickets, and earlier ones that ended in the period. The first page states the time that the list covers; omit its `size`, so that the logger catches up first. Since 0.6.0.',
+      ),
+      with_names: flag.describe(
+        'The first page rejects an unknown name. Without `key`, `approver` and `agent`, it has the known names. Since 0.6.0.',
+      ),
     }),
     example: { kind: 'pay' },
     answer: named(
@@ -209,7 +215,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
         entries: z.array(unchecked(z.object({ entry, path: texts }))),
       }),
     ),
-    errors,
+    errors: [...errors, 'UNKNOWN_NAME'],
     waits: true,
   },
   prove_log_entry: {

@@ -1,4 +1,4 @@
-import type { EntryClass, EntrySummary, Topic } from '@concordat/audit-log';
+import { type EntryClass, type EntrySummary, openTicketsAfter, type Topic } from '@concordat/audit-log';
 import { findIn, type IndexRange, SharedTags } from './summary-list';
 
 /** The retention times and the size limit of an audit log. Times are in milliseconds since 1970. */
@@ -18,7 +18,7 @@ export interface RetentionLimits {
 /** Returns true if an entry's retention time has ended. */
 export function hasExpired({ at, critical, entryClass, topic }: EntrySummary, limits: RetentionLimits): boolean {
   const { before, criticalBefore, auditBefore = before } = limits;
-  if (at >= auditBefore && (entryClass === 'change' || topic !== 'other')) return false;
+  if (at >= auditBefore && (entryClass === 'change' || (topic !== 'other' && topic !== 'running'))) return false;
   const isLongTerm = entryClass === 'change' || (critical && entryClass !== 'routine');
   return at < (isLongTerm ? Math.min(before, criticalBefore) : before);
 }
@@ -44,7 +44,15 @@ const SHARES: readonly (readonly [EntryClass, number])[] = [
  * The order in which a class loses its entries. An agent can cause any number of tickets that need no vote, and a party
  * any number of admissions, so neither may displace what approvers and operators have decided.
  */
-const RANKS: Readonly<Record<Topic, number>> = { party: 0, other: 2, arguments: 4, unvoted: 6, voted: 8, loss: 10 };
+const RANKS: Readonly<Record<Topic, number>> = {
+  party: 0,
+  other: 2,
+  running: 2,
+  arguments: 4,
+  unvoted: 6,
+  voted: 8,
+  loss: 10,
+};
 const rankOf = ({ topic, critical }: CatalogItem): number => RANKS[topic] + Number(critical);
 
 /** Lists the archived entries in memory, and selects those to delete. */
@@ -82,15 +90,26 @@ export class ArchiveCatalog {
     return findIn((at) => this.items[at], matches, positions, limit);
   }
 
+  /**
+   * Returns the last entry of each ticket that is started or unsure at the end of the archive, by ticket id. No limit
+   * deletes these entries, because lists must name their tickets. That includes a ticket whose end is in the files,
+   * because a list that is being exported may be from before that end.
+   */
+  openTickets(): ReadonlyMap<number, CatalogItem> {
+    return openTicketsAfter(this.items);
+  }
+
   /** Returns the entries whose retention time has ended. */
   expired(limits: RetentionLimits): CatalogItem[] {
-    return this.items.filter((item) => hasExpired(item, limits));
+    const open = this.openTickets();
+    return this.items.filter((item) => hasExpired(item, limits) && open.get(item.ticket) !== item);
   }
 
   /** Returns the entries to delete so that the rest fits into `bytesMax`. */
   excess(bytesMax: number): CatalogItem[] {
     const selected: CatalogItem[] = [];
     let { total } = this;
+    const open = total > bytesMax ? this.openTickets() : undefined;
     for (const [entryClass, share] of SHARES) {
       if (total <= bytesMax) break;
       const items = this.items.filter((item) => item.entryClass === entryClass);
@@ -98,6 +117,7 @@ export class ArchiveCatalog {
       // The sort is stable: within a rank, the oldest entries go first.
       for (const item of items.sort((a, b) => rankOf(a) - rankOf(b))) {
         if (total <= bytesMax || used <= share * bytesMax) break;
+        if (open?.get(item.ticket) === item) continue;
         selected.push(item);
         used -= item.bytes;
         total -= item.bytes;

@@ -1,9 +1,11 @@
 import {
   ArchiveProver,
   baseOf,
+  changesOpenTickets,
   FIRST,
   isChainError,
   LogChain,
+  openTicketsAfter,
   pruningReceipt,
   readEntry,
   Repetitions,
@@ -338,20 +340,28 @@ export class AuditLogFiles {
   private async selectForArchive(size: number, retention: Retention): Promise<KeptEntry[]> {
     const { tree } = this.chain;
     const root = toHex(tree.root(size));
-    const kept: KeptEntry[] = [];
-    const expired: EntrySummary[] = [];
+    const dropped: { readonly summary: EntrySummary; readonly text: string }[] = [];
     for (let at = tree.base.size; at < size;) {
       const texts = await this.read(at, size - at);
       for (const text of texts) {
-        const index = at++;
+        at++;
         const entry = JSON.parse(text) as LogEntry;
         const entryClass = this.repetitions.classify(entry.event, entry.at);
-        const summary = { ...summaryOf(entry), entryClass };
-        if (hasExpired(summary, retention)) expired.push(summary);
-        else if (entryClass === 'routine') retention.onDroppedEarly?.(entryClass);
-        else kept.push({ size, root, index, path: tree.path(index, size).map(toHex), entry: text });
+        dropped.push({ summary: { ...summaryOf(entry), entryClass }, text });
       }
       if (texts.length === 0) throw new LogDamage(this.options.folder, at, 'the entry is missing');
+    }
+    const wasOpen = this.archive.openTickets();
+    const staysOpen = openTicketsAfter(dropped.map(({ summary }) => summary));
+    const kept: KeptEntry[] = [];
+    const expired: EntrySummary[] = [];
+    for (const { summary, text } of dropped) {
+      const { index, ticket, entryClass } = summary;
+      // The archive must see the end of a ticket, or it would retain that ticket as open.
+      const isNeeded = staysOpen.get(ticket) === summary || (wasOpen.has(ticket) && changesOpenTickets(summary));
+      if (!isNeeded && hasExpired(summary, retention)) expired.push(summary);
+      else if (entryClass === 'routine') retention.onDroppedEarly?.(entryClass);
+      else kept.push({ size, root, index, path: tree.path(index, size).map(toHex), entry: text });
     }
     await retention.beforeDeletion?.(expired);
     return kept;

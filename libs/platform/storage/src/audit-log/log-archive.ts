@@ -89,6 +89,11 @@ export class LogArchive {
     return this.catalog;
   }
 
+  /** Returns the last entry of each ticket that is started or unsure at the end of the archive, by ticket id. */
+  openTickets(): ReadonlyMap<number, EntrySummary> {
+    return this.catalog.openTickets();
+  }
+
   /** The pruning receipts, oldest first. */
   get receipts(): readonly Signed<PruningReceipt>[] {
     return this.known;

@@ -34,6 +34,7 @@ const decisionSummary = (index: number, at: number): EntrySummary => ({
   entryClass: 'routine',
   topic: 'other',
   time: 0,
+  endedAt: 0,
   kind: 'decision',
   ticket: 0,
   key: 0,

@@ -1,9 +1,11 @@
 import {
-  type FinishedTicket,
   finishedTicketIn,
   isSelected,
+  listedAs,
   type LogEntry,
+  type LoggedTicket,
   type LogHead,
+  runningTicketIn,
   ticketNoteIn,
   type TicketPage,
   type TicketQuery,
@@ -15,8 +17,10 @@ import { verifyReceipt } from '../tickets/ticket-receipt';
 import { must } from '../verdict';
 import type { VerifierPrimitives } from '../verifier';
 
-/** A finished ticket whose entry is in the log. */
-export interface ListedTicket extends FinishedTicket {
+/** A ticket whose entry is in the log. */
+export interface ListedTicket extends LoggedTicket {
+  /** When the ticket ended, if it has. Before protocol 6, it is the time of the entry. */
+  readonly endedAt?: number;
   readonly entry: LogEntry;
   /** True if f + 1 members have signed the ticket. Otherwise it rests on the logger's signature alone. */
   readonly isSigned: boolean;
@@ -24,23 +28,30 @@ export interface ListedTicket extends FinishedTicket {
   readonly arguments: string | null;
 }
 
-/** The logger's own reasons why a list may be incomplete. */
-export type Caveats = Pick<TicketPage, 'behind' | 'upgraded_at'>;
+/** What the logger states about a whole list, such as the reasons why it may be incomplete. */
+export type Caveats = Omit<TicketPage, 'root' | 'query' | 'from' | 'next' | 'indexes'>;
 
 /** The summary of a valid list. */
 export interface TicketListProof extends LogHead, Caveats {
   readonly holds: true;
   readonly query: TicketQuery;
+  /** The number of finished tickets whose time is in the period. */
   readonly count: number;
-  /** The number of tickets without the members' signatures. */
+  /** The tickets that were still started or unsure. */
+  readonly open: readonly ListedTicket[];
+  /** The tickets of earlier periods that ended in this one. */
+  readonly earlier: readonly ListedTicket[];
+  /** The number of finished tickets without the members' signatures. */
   readonly unsigned: number;
   /** The entries which say that tickets of the period may be missing. */
   readonly gaps: readonly LogEntry[];
 }
 
-/** Finds finished tickets among a log's entries, and verifies their receipts and arguments. */
+/** Finds tickets among a log's entries, and verifies their receipts and arguments. */
 export class LoggedTickets {
   private readonly gaps: LogEntry[] = [];
+  private readonly open = new Map<number, ListedTicket>();
+  private readonly earlier: ListedTicket[] = [];
   private parts: string[] = [];
   private count = 0;
   private unsigned = 0;
@@ -51,29 +62,35 @@ export class LoggedTickets {
     private readonly epochs: Epochs,
   ) {}
 
-  /** Takes the next entry, and returns its ticket if the query selects it. Throws a CertificateError if that is invalid. */
+  /**
+   * Takes the next entry, and returns its ticket if the query lists it as `finished`. The proof has the other tickets.
+   * Throws a CertificateError if a listed ticket is invalid.
+   */
   add(entry: LogEntry, query: TicketQuery): ListedTicket | undefined {
     const { parts } = this;
     const note = ticketNoteIn(entry.event);
     this.parts = note?.about === 'arguments' ? [...(note.part === 0 ? [] : parts), note.text] : [];
-    if (!isSelected(entry, query)) return undefined;
-    const finished = finishedTicketIn(entry);
-    if (finished === undefined) {
-      this.gaps.push(entry);
-      return undefined;
-    }
-    const isSigned = this.hasSignatures(entry.index, finished);
+    if (note?.about === 'ticket' || note?.about === 'lost') this.open.delete(note.id);
+    const logged = finishedTicketIn(entry) ?? runningTicketIn(entry);
+    if (logged === undefined && isSelected(entry, query)) this.gaps.push(entry);
+    const role = logged && listedAs(logged, query);
+    if (logged === undefined || role === undefined) return undefined;
+    const isSigned = this.hasSignatures(entry.index, logged);
+    const listed = { ...logged, entry, isSigned, arguments: this.argumentsOf(logged, parts) };
+    if (role === 'open') this.open.set(logged.note.id, listed);
+    else this.unsigned += Number(!isSigned);
+    if (role === 'earlier') this.earlier.push(listed);
+    if (role !== 'finished') return undefined;
     this.count++;
-    this.unsigned += Number(!isSigned);
-    return { ...finished, entry, isSigned, arguments: this.argumentsOf(finished, parts) };
+    return listed;
   }
 
   proofFor({ log, size, root }: LogHead, query: TicketQuery): TicketListProof {
-    const { count, unsigned, gaps } = this;
-    return { holds: true, log, size, root, query, count, unsigned, gaps };
+    const { count, earlier, unsigned, gaps } = this;
+    return { holds: true, log, size, root, query, count, open: [...this.open.values()], earlier, unsigned, gaps };
   }
 
-  private hasSignatures(index: number, { note, ticket }: FinishedTicket): boolean {
+  private hasSignatures(index: number, { note, ticket }: LoggedTicket): boolean {
     const { receipt, id, revision } = note;
     if (receipt === undefined) return false;
     must(ticket?.id === id && ticket.revision === revision, `entry ${index} has the receipt of another ticket`);
@@ -84,7 +101,7 @@ export class LoggedTickets {
     return true;
   }
 
-  private argumentsOf({ note, ticket }: FinishedTicket, parts: readonly string[]): string | null {
+  private argumentsOf({ note, ticket }: LoggedTicket, parts: readonly string[]): string | null {
     if (ticket === undefined || parts.length !== note.parts) return ticket?.arguments ?? null;
     const text = parts.join('');
     must(this.digestOf(ticket, text) === ticket.digest, `the arguments of ticket ${ticket.id} do not match its digest`);

@@ -41,11 +41,12 @@ const provenShape = record({ entry: anyObject, path: listOf(hex, 64) });
  */
 export class TicketListCheck {
   readonly head: Signed<LogHead>;
+  /** The query of the pages so far. */
+  query: TicketQuery = {};
   /** The index up to which the pages so far cover the log. */
   private next = 0;
   private readonly swarm: Digest;
   private readonly tickets: LoggedTickets;
-  private query: TicketQuery = {};
   /** The indexes of the current page's remaining entries, last first. */
   private expected: number[] = [];
   private lastIndex = -1;
@@ -69,7 +70,7 @@ export class TicketListCheck {
     );
   }
 
-  /** Verifies the next value, and returns its ticket if it has one. */
+  /** Verifies the next value, and returns its ticket if it has a finished one of the period. */
   add(value: unknown): ListedTicket | undefined {
     const index = this.expected.pop();
     if (index !== undefined) return this.tickets.add(this.provenEntry(index, value), this.query);
