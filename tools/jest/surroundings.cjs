@@ -17,7 +17,7 @@ const OPTIONS = [
   ...['SHARED_INSTALLATION', 'TWINS_ROUNDS', 'TWINS_STRIDE', 'TZ', 'UPDATE_GOLDEN'],
 ];
 /** Options that name a directory or a program, possibly relative to the user's working directory. */
-const DIRECTORY_OPTIONS = ['NODE_COMPILE_CACHE', 'PHONE_PICTURES_DIR', 'PICTURES_DIR'];
+const DIRECTORY_OPTIONS = ['NODE_COMPILE_CACHE', 'PHONE_PICTURES_DIR', 'PICTURES_DIR', 'SCREENS_DIR'];
 const PROGRAM_OPTIONS = ['CHROMIUM_BIN', 'HELM_BIN', 'NATS_SERVER_BIN'];
 /** The variables that Jest, the operating system and version managers need to start the user's programs. */
 const SYSTEM = /^((JEST|ASDF|MISE|PYENV|VOLTA)_\w+|LD_LIBRARY_PATH|PYTHONUSERBASE|COMSPEC|PATHEXT|SYSTEMROOT)$/i;
