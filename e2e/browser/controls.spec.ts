@@ -8,6 +8,7 @@ import { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { PICTURES, press, waitForHeadline } from './live-page';
+import { auditScreens } from './screens';
 
 describe('the web dashboard with demo controls that kill members and simulate attacks', () => {
   let up: LocalUp;
@@ -68,6 +69,7 @@ describe('the web dashboard with demo controls that kill members and simulate at
     await picture(page, 'page-leader-killed', 225);
     await press(page, 'Kill node-1');
     await waitForHeadline(page, 'No decisions now');
+    await auditScreens(page, 'overview-no-quorum');
     await press(page, 'Start node-1');
     await press(page, 'Start node-0');
     await waitForHeadline(page, 'All four members agree');
@@ -84,6 +86,7 @@ describe('the web dashboard with demo controls that kill members and simulate at
     await waitForHeadline(page, 'node-3 was caught lying, decisions continue');
     await page.getByText(/evidence against node-3, of the kind "equivocation"/).waitFor();
     await picture(page, 'page-attack');
+    await auditScreens(page, 'overview-attack');
     await press(page, 'Stop the attack');
     await page.getByRole('button', { name: 'Attack', exact: true }).waitFor();
     const release = ['release', '--node-id', 'node-3', '--genesis', join(up.folder, 'genesis.json')];

@@ -9,11 +9,11 @@ const LARGE_TYPE: TypeSize = { letterWidths: [15, 11], lineHeight: 27 };
 /** A rectangle as left, top, right and bottom coordinates. */
 type Box = readonly [number, number, number, number];
 
-function boxOf({ name, note, anchor, x, y }: Label, { letterWidths: [wide, narrow], lineHeight }: TypeSize): Box {
-  const width = Math.max(name.length * wide, note.length * narrow);
+function boxOf({ name, notes, anchor, x, y }: Label, { letterWidths: [wide, narrow], lineHeight }: TypeSize): Box {
+  const width = Math.max(name.length * wide, ...notes.map(({ length }) => length * narrow));
   const left = anchor === 'start' ? x : anchor === 'end' ? x - width : x - width / 2;
   const top = y - lineHeight * 0.76;
-  return [left, top, left + width, top + lineHeight * (note === '' ? 1 : 2)];
+  return [left, top, left + width, top + lineHeight * (1 + notes.length)];
 }
 
 /** Lists the labels that overlap another label, overlap a member, or lie outside the drawing. */
@@ -47,6 +47,8 @@ describe("member labels in the dashboard's ring diagram of the cluster", () => {
     ['short names', 'node-', ''],
     ['long names', 'planning-agent-eu-west-', ''],
     ['long names, all with a note', 'planning-agent-eu-west-', 'catching up'],
+    ['a long note', 'node-', 'leads, proven Byzantine'],
+    ['the longest note', 'node-', 'leads, not voting: its clock is wrong'],
   ])('stay inside the diagram without overlap for 1 to 25 members: %s', (_, name, note) => {
     for (const type of [TYPE, LARGE_TYPE])
       for (const count of sizes) {
@@ -62,6 +64,14 @@ describe("member labels in the dashboard's ring diagram of the cluster", () => {
     const captions = Array.from({ length: 13 }, (_, index) => ({ name: `node-${index}`, note: 'catching up' }));
     expect(place(captions, LARGE_TYPE).map((label) => label?.name)).toEqual(captions.map(({ name }) => name));
   });
+
+  it.each(['leads, proven Byzantine', 'leads, unreachable', 'not voting: its clock is wrong'])(
+    'have the whole note %j at each of four members on a small screen',
+    (note) => {
+      const captions = Array.from({ length: 4 }, (_, index) => ({ name: `node-${index}`, note }));
+      expect(place(captions, LARGE_TYPE).map((label) => label?.notes.join(' '))).toEqual(captions.map(() => note));
+    },
+  );
 
   it('keep the distinguishing suffix of nine long names', () => {
     const captions = Array.from({ length: 9 }, (_, index) => ({

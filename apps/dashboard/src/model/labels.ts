@@ -10,12 +10,15 @@ export interface TypeSize {
 /** The text next to a member. */
 export interface Caption {
   readonly name: string;
-  /** The line below the name. Empty if there is none. */
+  /** The text below the name. Empty if there is none. */
   readonly note: string;
 }
 
 /** A caption with its position. */
-export interface Label extends Caption {
+export interface Label {
+  readonly name: string;
+  /** The lines of the note. */
+  readonly notes: readonly string[];
   readonly anchor: 'start' | 'middle' | 'end';
   readonly x: number;
   /** The baseline of the first line. */
@@ -56,7 +59,7 @@ export function shortName(name: string, lettersMax: number): string {
  * Positions the members' captions around the ring, within the bounds and without overlaps. Captions at the left and
  * right are placed first. Captions nearer the top or bottom are then shifted to avoid them.
  *
- * If a caption does not fit, its second line is dropped. If it still does not fit, its entry in the result is
+ * If a caption does not fit, its note is dropped. If it still does not fit, its entry in the result is
  * undefined.
  */
 export function labelsOf(
@@ -80,6 +83,17 @@ export function labelsOf(
   return captions.map((_, index) => labels.get(index));
 }
 
+/** Breaks a text between its words into lines of at most `lettersMax` letters. A longer word gets its own line. */
+function linesOf(text: string, lettersMax: number): string[] {
+  const lines: string[] = [];
+  for (const word of text.match(/\S+/g) ?? []) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + 1 + word.length <= lettersMax) lines[lines.length - 1] = `${last} ${word}`;
+    else lines.push(word);
+  }
+  return lines;
+}
+
 function place(
   { name: whole, note }: Caption,
   { x: cos, y: sin }: { readonly x: number; readonly y: number },
@@ -91,11 +105,14 @@ function place(
   const x = centre.x + labelRadius * cos;
   const room = anchor === 'middle' ? width / 2 : anchor === 'start' ? width - x : x;
   const name = shortName(whole, Math.max(LETTERS_MIN, Math.floor(room / nameLetter)));
-  const textWidth = Math.max(name.length * nameLetter, note.length * noteLetter);
+  const notes = linesOf(note, room / noteLetter);
+  const textWidth = Math.max(name.length * nameLetter, ...notes.map(({ length }) => length * noteLetter));
+  if (textWidth > room) return undefined;
   const left = anchor === 'middle' ? x - textWidth / 2 : anchor === 'start' ? x : x - textWidth;
-  const size = lineHeight * (note === '' ? 1 : 2);
-  // Anchor the text at the edge that faces the ring.
-  let top = centre.y + labelRadius * sin + ((sin - 1) * size) / 2;
+  const size = lineHeight * (1 + notes.length);
+  // Anchor the text at the edge that faces the ring. Lines beyond the second extend away from the ring.
+  const anchored = Math.min(size, 2 * lineHeight);
+  let top = centre.y + labelRadius * sin + ((sin - 1) * anchored) / 2 - (sin < 0 ? size - anchored : 0);
   const right = left + textWidth;
   const away = sin < 0 ? -1 : 1;
   for (let inTheWay = true; inTheWay;) {
@@ -107,7 +124,7 @@ function place(
   }
   if (top < highest || top + size > lowest) return undefined;
   return {
-    label: { name, note, anchor, x, y: top + lineHeight * ASCENT },
+    label: { name, notes, anchor, x, y: top + lineHeight * ASCENT },
     box: { left, right, top, bottom: top + size },
   };
 }

@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 import type { NodeStatus, SwarmStatus } from '../model/answers';
 import { isDeciding, type FaultMargin } from '../model/fault-margin';
 import { lookOf } from '../model/member-look';
@@ -29,6 +30,19 @@ const SHOWN_MS = 700;
 
 /** Returns true if a member is unreachable or isolated, so that its messages do not count. */
 const isAway = ({ state, isolated }: NodeStatus): boolean => state === 'unreachable' || isolated;
+
+/** Returns true on a small screen, and renders the component again when that changes, as when a phone is turned. */
+function useSmallScreen(): boolean {
+  const [query] = useState(() => matchMedia(SMALL_SCREEN));
+  const [isSmall, setSmall] = useState(query.matches);
+  useEffect(() => {
+    const update = (): void => setSmall(query.matches);
+    query.addEventListener('change', update);
+    update();
+    return () => query.removeEventListener('change', update);
+  }, [query]);
+  return isSmall;
+}
 
 /** The properties of `Ring`. */
 export interface RingProps {
@@ -139,15 +153,15 @@ function Margin({ margin, wordsHeight }: { margin: FaultMargin; wordsHeight: num
   );
 }
 
-function Name({ label: { name, note, anchor, x, y }, lineHeight }: { label: Label; lineHeight: number }) {
+function Name({ label: { name, notes, anchor, x, y }, lineHeight }: { label: Label; lineHeight: number }) {
   return (
     <text class="name" x={x} y={y} text-anchor={anchor}>
       {name}
-      {note !== '' && (
-        <tspan class="note" x={x} dy={lineHeight}>
+      {notes.map((note, index) => (
+        <tspan key={index} class="note" x={x} dy={lineHeight}>
           {note}
         </tspan>
-      )}
+      ))}
     </text>
   );
 }
@@ -161,7 +175,7 @@ export function Ring({ status, margin, suspects, rounds }: RingProps) {
   const seatRadius = seatRadiusFor(nodes.length, RADIUS);
   const ring = { centre: CENTRE, radius: RADIUS };
   const positions = seats(nodes.length, ring);
-  const isSmall = matchMedia(SMALL_SCREEN).matches;
+  const isSmall = useSmallScreen();
   const type = isSmall ? SMALL_SCREEN_TYPE : TYPE;
   // Small screens use larger letters, so extend the drawing at the top and bottom to fit the labels.
   const overhang = isSmall ? 60 : 0;
