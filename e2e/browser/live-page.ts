@@ -34,6 +34,9 @@ export const waitForHeadline = (page: Page, headline: string): Promise<void> =>
 export const press = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();
 
+export const follow = (page: Page, name: string): Promise<void> =>
+  page.getByRole('link', { name, exact: true }).click();
+
 /** Follows a link in the page's navigation. */
 export const openView = (page: Page, name: string): Promise<void> =>
   page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name, exact: true }).click();

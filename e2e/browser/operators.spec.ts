@@ -6,7 +6,8 @@ import { concordat } from '../src/testing/command-line';
 import { LocalUp } from '../src/testing/local-up';
 import { PENDING, untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
-import { expectAccessible, openView, PICTURES } from './live-page';
+import { openView, PICTURES } from './live-page';
+import { auditScreens } from './screens';
 
 const put = (key: string, value: string): OperatorChange => ({ kind: 'state', request: { op: 'put', key, value } });
 
@@ -48,9 +49,7 @@ describe('the Operators view of the web dashboard', () => {
     expect(text).toMatch(/Approvals\s+operator-1\s+[67] d.* left\s+Waiting for\s+1 of operator-2 and operator-3/);
     expect(await pending.locator('img').count()).toBe(0);
 
-    await page.setViewportSize({ width: 360, height: 740 });
-    expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
-    await expectAccessible(page);
+    await auditScreens(page, 'operators');
 
     await second.changes.approve(change);
     await pending.getByText('No change is waiting for approval.').waitFor();
@@ -70,7 +69,7 @@ describe('the Operators view of the web dashboard', () => {
       new RegExp(`would stop the swarm.*node-1 does not respond.*approve ${id} --force`, 's'),
     );
     if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, 'page-lost-quorum.png') });
-    await expectAccessible(page);
+    await auditScreens(page, 'operators-warning');
     await first.changes.withdraw(id);
     await page.close();
   });

@@ -9,7 +9,8 @@ import type { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { DRAWN_IN_ORDER, drawnOrder } from './drawn-order';
-import { decideAt, expectAccessible, openView, PICTURES, press, startStableSwarm } from './live-page';
+import { decideAt, openView, PICTURES, press, startStableSwarm } from './live-page';
+import { auditScreens } from './screens';
 
 describe('the ticket view of the web dashboard', () => {
   let up: LocalUp;
@@ -82,11 +83,11 @@ describe('the ticket view of the web dashboard', () => {
       'two tickets offer a vote',
       async () => (await page.getByRole('button', { name: /^Vote/ }).count()) === 2,
     );
-    await expectAccessible(page);
+    await auditScreens(page, 'tickets');
     if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, 'page-tickets.png'), fullPage: true });
     await page.setViewportSize({ width: 360, height: 740 });
-    expect(await page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
     await page.getByLabel('Only tickets waiting for me').check();
+    expect(new URL(page.url()).searchParams.get('party')).toMatch(/^[\w-]{43}$/);
     await page.getByText('WWW').waitFor({ state: 'detached' });
 
     // Simulate a server that displays a lower cost than the ticket really has. A vote based on that false cost must be
@@ -115,7 +116,7 @@ describe('the ticket view of the web dashboard', () => {
     await page.getByLabel('Arguments as JSON').fill('{"amount": 5}');
     await dialog.getByText('This is not the requested action').waitFor();
     expect(await dialog.getByRole('button', { name: 'Approve' }).isDisabled()).toBe(true);
-    await expectAccessible(page);
+    await auditScreens(page, 'vote');
     if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, 'page-vote.png') });
     await page.getByLabel('Arguments as JSON').fill('{"amount": 50}');
     await vote('Reject', 'Not this month', `Ticket ${secret.id} is refused`);
@@ -186,8 +187,7 @@ describe('the ticket view of the web dashboard', () => {
     await page.goto(ticketLink(swarm.servers, ended.id));
     await page.getByRole('heading', { name: 'Revoked' }).waitFor();
     expect(await page.locator('figure pre').textContent()).toBe('a↵\n‹U+202E›b');
-    expect(await page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
-    await expectAccessible(page);
+    await auditScreens(page, 'ticket');
     await Promise.all([page, operator, agent].map((each) => each.close()));
   });
 

@@ -4,15 +4,7 @@ import { type Browser } from 'playwright-core';
 import type { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
-import {
-  decideAt,
-  expectAccessible,
-  openView,
-  press,
-  startStableSwarm,
-  waitForHeadline,
-  waitForRound,
-} from './live-page';
+import { decideAt, openView, press, startStableSwarm, waitForHeadline, waitForRound } from './live-page';
 import { auditScreens } from './screens';
 
 describe('the web dashboard', () => {
@@ -41,10 +33,11 @@ describe('the web dashboard', () => {
     }
   });
 
-  it.each(['light', 'dark'] as const)('has no accessibility violations in %s mode', async (colorScheme) => {
-    const page = await pageOpener.open(up.urlOf('node-1'), { colorScheme });
+  it('fits each screen, and has no accessibility violations', async () => {
+    const page = await pageOpener.open(up.urlOf('node-1'));
     await waitForHeadline(page, 'All four members agree');
-    await expectAccessible(page);
+    await waitForRound(page, () => decideAt(up.urlOf('node-3'), { action: 'scale', replicas: 3 }));
+    await auditScreens(page, 'overview');
     await page.close();
   });
 
@@ -85,6 +78,9 @@ describe('the web dashboard', () => {
     await reach('signatures in');
     await page.keyboard.press('Enter');
     await page.getByText('The certificate is valid. Your browser verified every signature').waitFor();
+    await page.reload();
+    await page.getByText('The certificate is valid. Your browser verified every signature').waitFor();
+    await auditScreens(page, 'decision');
     await page.keyboard.press('Escape');
     await page.getByRole('dialog').waitFor({ state: 'detached' });
     await page.close();
@@ -123,8 +119,7 @@ describe('the web dashboard', () => {
     await page.getByText(/^fence 24, lease 23 .* \d min left$/).waitFor();
     await page.getByRole('region', { name: 'Locks' }).getByText('waits').waitFor();
     await page.getByRole('rowheader', { name: '<img src=x onerror=alert(1)>\\u{202e}WWW' }).waitFor();
-    expect(await page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
-    await expectAccessible(page);
+    await auditScreens(page, 'state-hostile');
     await page.getByLabel('Keys and locks that begin with').fill('jobs/');
     await page.getByRole('rowheader', { name: 'jobs/29' }).waitFor();
     await press(page, 'Next keys');
@@ -134,7 +129,7 @@ describe('the web dashboard', () => {
     const error = { code: 'NOT_SUPPORTED', message: 'as a member of protocol 1 says it' };
     await page.route('**/api/v1/page/state?*', (route) => route.fulfill({ status: 400, json: { error } }));
     await page.reload();
-    await page.getByText('this swarm uses protocol 1').waitFor();
+    await page.getByText('Keys, leases and locks need protocol 2').waitFor();
     await page.close();
   });
 });

@@ -14,15 +14,18 @@ const withJsonOutput = ({ revision, output }: AtRevision & Outcomes['call_app'])
   output: new JsonText(output),
 });
 
+/** Returns `state`. Throws an ApiError if the swarm's protocol has no applications. */
+export function forApps(member: SharedStatePort, state: StateApi): StateApi {
+  requireProtocol(member, 'applications', 'applications');
+  return state;
+}
+
 /** Returns the handlers of the operations on applications, for callers that have no signing key (Spec §19.2). */
 export function appHandlers(
   member: SharedStatePort,
   state: StateApi,
 ): Handlers<'call_app' | 'query_app' | 'get_app' | 'list_apps'> {
-  const supported = (): StateApi => {
-    requireProtocol(member, 'applications', 'applications');
-    return state;
-  };
+  const supported = (): StateApi => forApps(member, state);
   return {
     async call_app(request, call) {
       const key = idempotencyKeyOf(request.idempotency_key, call);

@@ -25,6 +25,11 @@ describe("a request from a member's web dashboard", () => {
     for (const verb of ['state.usage', 'state.locks', 'state.leases'] as const)
       expect(await ask(verb)).toMatchObject({ revision: 0 });
     expect(await ask('state.list', { read: 'any' })).toEqual({ revision: 0, entries: [], more: false });
+    expect(await ask('state.get', { key: 'a', read: 'any' })).toEqual({ revision: 0, entry: null });
+    expect(await ask('state.clients')).toEqual({ revision: 0, clients: [], next: null });
+    expect(await ask('state.quotas')).toMatchObject({ closed: false });
+    expect(await ask('state.apps', { read: 'any' })).toEqual({ revision: 0, apps: [] });
+    await expect(ask('state.app', { app: 'a', read: 'any' })).rejects.toMatchObject({ code: 'UNKNOWN_APP' });
     expect(asked).toEqual([]);
   });
 

@@ -5,6 +5,7 @@ import { type Bus } from '@concordat/nats';
 import { type PageAsk, parsed } from '@concordat/service';
 import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
+import { forApps } from './apps-api';
 import { AttestedApi } from './attested-api';
 import { ChangeChecks } from './change-checks';
 import { ClientViews } from './client-views';
@@ -38,6 +39,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     propose: (question) => api.propose(parsed(OPERATIONS.propose.request, question)),
     why: (question) => api.why(parsed(OPERATIONS.explain_proposal.request, question).proposal_id),
     'state.usage': () => views.usage(UNFILTERED),
+    'state.get': (question) => state.entry(parsed(OPERATIONS.get_key.request, question), UNFILTERED),
     'state.list': (question) => state.read('list', parsed(OPERATIONS.list_keys.request, question), UNFILTERED),
     'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question), UNFILTERED),
     'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question), UNFILTERED),
@@ -46,6 +48,12 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
         ? checks.preview(parsed(OPERATIONS.check_change.request, question))
         : views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),
     'state.client-lookup': (question) => clients.get(parsed(OPERATIONS.get_clients.request, question)),
+    'state.clients': (question) => clients.list(parsed(OPERATIONS.list_clients.request, question)),
+    'state.quotas': (question) => clients.quotas(parsed(OPERATIONS.get_quotas.request, question), UNFILTERED),
+    'state.apps': (question) =>
+      forApps(member, state).read('list_apps', parsed(OPERATIONS.list_apps.request, question), UNFILTERED),
+    'state.app': (question) =>
+      forApps(member, state).read('get_app', parsed(OPERATIONS.get_app.request, question), UNFILTERED),
     'state.submit': (question) =>
       attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write', UNFILTERED),
     'tickets.get': (question) => tickets.get(parsed(OPERATIONS.get_ticket.request, question), UNFILTERED),

@@ -127,10 +127,7 @@ export class StateApi {
     );
   }
 
-  private async entry(
-    { key, read, at_least: atLeast }: InputOf<'get_key'>,
-    reader: ReaderId,
-  ): Promise<AnswerOf<'get_key'>> {
+  async entry({ key, read, at_least: atLeast }: InputOf<'get_key'>, reader: ReaderId): Promise<AnswerOf<'get_key'>> {
     checkedScope(this.member.shared.view, reader, { op: 'get', key });
     if (read === 'proven' && reader !== undefined)
       throw forbidden('gets no Merkle proof, because a proof contains neighbouring keys: use the read mode latest');

@@ -13,6 +13,8 @@ import { currentTheme, setTheme } from './theme';
 export interface PageState {
   readonly connection: Connection;
   readonly answer: PageAnswer | undefined;
+  /** Why the server refuses a valid token, such as that of a restricted client. */
+  readonly forbidden?: string | undefined;
   readonly history: History;
   readonly rounds: Rounds;
   /** True if batches arrive too fast to show individually. */
@@ -89,7 +91,8 @@ export class Store {
         stuck: this.stuckOne(answer, performance.now()),
       });
     } catch (thrown) {
-      if (thrown instanceof Refused && thrown.status === 401) this.change({ connection: 'locked' });
+      if (thrown instanceof Refused && (thrown.status === 401 || thrown.code === 'FORBIDDEN'))
+        this.change({ connection: 'locked', forbidden: thrown.status === 401 ? undefined : thrown.message });
       else if (++this.failures >= LOST_AFTER) {
         this.change({ connection: 'lost', now: Date.now(), rounds: [] });
         await this.moveOn();

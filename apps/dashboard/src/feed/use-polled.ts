@@ -11,8 +11,15 @@ export interface Polled<Answer, Place> {
   readonly refusal?: Refused;
 }
 
+/** The pause between requests for data that is large, or costs a member several reads. */
+export const SLOW_POLL_MS = 3_000;
+
 /** Polls the server while the component is mounted. */
-export function usePolled<Answer, Place>(ask: (place: Place) => Promise<Answer>, place: Place): Polled<Answer, Place> {
+export function usePolled<Answer, Place>(
+  ask: (place: Place) => Promise<Answer>,
+  place: Place,
+  everyMs = 1_000,
+): Polled<Answer, Place> {
   const [polled, setPolled] = useState<Polled<Answer, Place>>({});
   useEffect(
     () =>
@@ -22,8 +29,9 @@ export function usePolled<Answer, Place>(ask: (place: Place) => Promise<Answer>,
         // Ignore connection errors here, because the page's headline reports them.
         onFailure: (refusal) => refusal instanceof Refused && setPolled((before) => ({ ...before, refusal })),
         isHidden: () => document.hidden,
+        everyMs,
       }),
-    [ask, place],
+    [ask, place, everyMs],
   );
   return polled;
 }

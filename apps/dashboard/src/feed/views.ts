@@ -3,8 +3,10 @@ import { visible } from '../model/state-text';
 /** The views of the live page. `item` is the parameter that opens one item of the view. */
 export const VIEWS = [
   { name: 'swarm', title: 'Overview' },
-  { name: 'state', title: 'Shared state' },
+  { name: 'state', title: 'Shared state', item: 'key' },
   { name: 'tickets', title: 'Tickets', item: 'ticket' },
+  { name: 'clients', title: 'Clients', item: 'client' },
+  { name: 'apps', title: 'Applications', item: 'app' },
   { name: 'operators', title: 'Operators' },
 ] as const;
 /** The name of one of VIEWS. */
@@ -22,9 +24,12 @@ export function numberIn(place: URLSearchParams, name: string): number | undefin
   return /^\d{1,16}$/.test(text) ? Number(text) : undefined;
 }
 
-/** Returns the title of the browser's tab, with the most specific part first. */
-export function titleOf(place: URLSearchParams, swarm: string | undefined): string {
+/** Returns the item of its view that a place opens, if any. */
+export function itemOf(place: URLSearchParams): string | undefined {
   const entry = entryOf(place);
-  const item = 'item' in entry ? place.get(entry.item) : null;
-  return [item && visible(item), entry.title, swarm, 'Concordat'].filter(Boolean).join(' · ');
+  return ('item' in entry && place.get(entry.item)) || undefined;
 }
+
+/** Returns the title of the browser's tab, with the most specific part first. */
+export const titleOf = (place: URLSearchParams, swarm: string | undefined): string =>
+  [visible(itemOf(place) ?? ''), entryOf(place).title, swarm, 'Concordat'].filter(Boolean).join(' · ');

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isDark, setTheme } from '../feed/theme';
+import { currentTheme, isDark, setTheme } from '../feed/theme';
 import type { PageState } from '../feed/store';
 import { type View, VIEWS } from '../feed/views';
 import { Link } from './link';
@@ -13,10 +13,12 @@ interface HeaderProps {
 
 /** The page header: the swarm's name, the views, and the state of the connection. */
 export function Header({ state: { answer, connection, movedFrom }, view }: HeaderProps) {
-  const [dark, setDark] = useState(isDark());
+  // The system's theme can change too, so the state only renders the header again after a choice.
+  const [, setChosen] = useState<string>();
+  const dark = isDark();
   const choose = (): void => {
     setTheme(dark ? 'light' : 'dark');
-    setDark(!dark);
+    setChosen(currentTheme());
   };
   return (
     <header class="top">

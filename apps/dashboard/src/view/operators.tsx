@@ -1,25 +1,20 @@
 import { clientIdsIn, type ClientNames } from '@concordat/shared-state/display-names';
-import { useState } from 'preact/hooks';
 import { ask } from '../feed/requests';
+import { usePlace } from '../feed/use-place';
 import { usePolled } from '../feed/use-polled';
 import type { ChangeCheck, ChangesAnswer, PendingChange } from '../model/answers';
 import { changeTitle, missingText, thresholdText } from '../model/change-text';
 import { argumentsText } from '../model/shown-action';
 import { ownerText, visible } from '../model/state-text';
 import { leftText } from '../model/ticket-text';
-import { Fact, Pager, Readable, Whole } from './parts';
-
-/** The id of the last change on each earlier page. */
-type Position = readonly string[];
+import { Fact, Readable, Whole } from './parts';
+import { PlacePager } from './place-pager';
 
 /** A longer change is shown without line breaks. The limit leaves room for a policy, or for the replacement of a party. */
 const LINES_MAX = 200;
-const FIRST_PAGE: Position = [];
 
-function askChanges(position: Position): Promise<ChangesAnswer> {
-  const after = position.at(-1);
-  return ask('get_page_changes', after === undefined ? {} : { after });
-}
+const askChanges = (place: URLSearchParams): Promise<ChangesAnswer> =>
+  ask('get_page_changes', { after: place.get('after') ?? undefined });
 
 function QuorumWarning({
   id,
@@ -95,18 +90,17 @@ function ChangeItem({
 
 interface PendingProps {
   readonly answer: ChangesAnswer;
-  readonly place: Position;
-  readonly onPlace: (place: Position) => void;
+  readonly place: URLSearchParams;
   readonly now: number;
 }
 
-function Pending({ answer: { changes, more, names = {}, checks = {} }, place, onPlace, now }: PendingProps) {
+function Pending({ answer: { changes, more, names = {}, checks = {} }, place, now }: PendingProps) {
   const last = changes.at(-1);
   return (
     <section class="card" aria-label="Pending changes">
       <h2>Pending changes</h2>
       {last === undefined ? (
-        <p class="quiet">No change {place.length > 0 && 'on this page '}is waiting for approval.</p>
+        <p class="quiet">No change {place.has('after') && 'on this page '}is waiting for approval.</p>
       ) : (
         <ul>
           {changes.map((pending) => (
@@ -114,13 +108,7 @@ function Pending({ answer: { changes, more, names = {}, checks = {} }, place, on
           ))}
         </ul>
       )}
-      <Pager
-        what="pending changes"
-        page={place.length + 1}
-        previous={place.length === 0 ? undefined : place.slice(0, -1)}
-        next={more && last !== undefined ? [...place, last.id] : undefined}
-        onPlace={onPlace}
-      />
+      <PlacePager what="pending changes" place={place} name="after" next={more ? last?.id : undefined} />
       <p class="hint">
         This data comes from one member and is not verified. Read a change with{' '}
         <code>concordat operator change show ID</code> before you approve it with{' '}
@@ -161,8 +149,7 @@ function NoThreshold() {
 
 /** The view of the operators, their threshold, and the changes that wait for their approval. */
 export function Operators({ now }: { readonly now: number }) {
-  const [place, setPlace] = useState(FIRST_PAGE);
-  const { last, refusal } = usePolled(askChanges, place);
+  const { last, refusal } = usePolled(askChanges, usePlace());
   if (refusal?.code === 'NOT_SUPPORTED') return <NoThreshold />;
   return (
     <>
@@ -175,7 +162,7 @@ export function Operators({ now }: { readonly now: number }) {
       {last && (
         <div class="cards">
           <div class="column">
-            <Pending {...last} onPlace={setPlace} now={now} />
+            <Pending {...last} now={now} />
           </div>
           <div class="column">
             <OperatorList answer={last.answer} />

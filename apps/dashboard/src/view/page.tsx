@@ -1,18 +1,24 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { PageState } from '../feed/store';
 import { ask } from '../feed/requests';
+import { navigate } from '../feed/place';
 import { usePlace } from '../feed/use-place';
-import { numberIn, titleOf, viewOf } from '../feed/views';
+import { itemOf, numberIn, titleOf, viewOf } from '../feed/views';
 import type { PageAnswer, SwarmStatus } from '../model/answers';
 import { faultMargin } from '../model/fault-margin';
 import { latestLatency, recentRate } from '../model/history';
 import { suspectsOf } from '../model/member-look';
 import { situationOf } from '../model/situation';
 import { durationText, rateText } from '../model/format';
+import { AppDetails } from './app-details';
+import { Apps } from './apps';
 import { Chart } from './chart';
+import { ClientDetails } from './client-details';
+import { Clients } from './clients';
 import { Decisions } from './decisions';
 import { Header } from './header';
 import { Inspector } from './inspector';
+import { KeyDetails } from './key-details';
 import { LinkedTicket } from './linked-ticket';
 import { type Order, TryIt } from './local';
 import { Members } from './members';
@@ -54,7 +60,8 @@ function Charts({ state: { history, now } }: { readonly state: PageState }) {
 }
 
 function Body({ state, answer, status }: { state: PageState; answer: PageAnswer; status: SwarmStatus }) {
-  const [opened, setOpened] = useState<string>();
+  const opened = usePlace().get('decision') ?? undefined;
+  const setOpened = (decision: string | undefined): void => navigate({ decision });
   const [refusal, setRefusal] = useState<string>();
   const order: Order = (wanted) => {
     setRefusal(undefined);
@@ -92,7 +99,7 @@ function Body({ state, answer, status }: { state: PageState; answer: PageAnswer;
 }
 
 /** The summary of the swarm's state at the top of every view. */
-function Situation({ state: { answer, connection } }: { readonly state: PageState }) {
+function Situation({ state: { answer, connection, forbidden } }: { readonly state: PageState }) {
   const { tone, headline, detail } = situationOf(answer, connection);
   return (
     <>
@@ -100,7 +107,7 @@ function Situation({ state: { answer, connection } }: { readonly state: PageStat
         <h1>{headline}</h1>
         <p>{detail}</p>
       </div>
-      {connection === 'locked' && <TokenForm />}
+      {connection === 'locked' && <TokenForm forbidden={forbidden} />}
     </>
   );
 }
@@ -140,6 +147,8 @@ export function Page({ state }: { readonly state: PageState }) {
   const place = usePlace();
   const view = viewOf(place);
   const linked = numberIn(place, 'ticket');
+  const item = itemOf(place);
+  const members = state.answer?.status?.node_statuses.map(({ node_id: name }) => name);
   const title = titleOf(place, state.answer?.status?.swarm);
   useEffect(() => {
     document.title = title;
@@ -155,7 +164,14 @@ export function Page({ state }: { readonly state: PageState }) {
             <Situation state={state} />
             {state.answer !== undefined && state.connection !== 'locked' && (
               <>
-                {view === 'state' && <SharedState />}
+                {view === 'state' && (item === undefined ? <SharedState /> : <KeyDetails key={item} name={item} />)}
+                {view === 'clients' &&
+                  (item === undefined ? (
+                    <Clients members={members} now={state.now} />
+                  ) : (
+                    <ClientDetails key={item} client={item} members={members} now={state.now} />
+                  ))}
+                {view === 'apps' && (item === undefined ? <Apps /> : <AppDetails key={item} name={item} />)}
                 {view === 'tickets' && linked === undefined && <Tickets now={state.now} />}
                 {view === 'tickets' && linked !== undefined && (
                   <LinkedTicket key={linked} id={linked} now={state.now} />

@@ -40,7 +40,8 @@ export function Fact({ name, children }: { readonly name: string; readonly child
 interface PagerProps<Place> {
   /** The name of the list, for screen readers. */
   readonly what: string;
-  readonly page: number;
+  /** Undefined if the reader came by a link to a later page. `previous` is then the first page. */
+  readonly page: number | undefined;
   readonly previous: Place | undefined;
   readonly next: Place | undefined;
   readonly onPlace: (place: Place) => void;
@@ -58,8 +59,8 @@ export function Pager<Place>({ what, page, previous, next, onPlace }: PagerProps
   );
   return (
     <div class="pager">
-      <span class="facts">Page {page}</span>
-      {turn('Previous', previous)}
+      {page !== undefined && <span class="facts">Page {page}</span>}
+      {turn(page === undefined ? 'First' : 'Previous', previous)}
       {turn('Next', next)}
     </div>
   );
@@ -84,12 +85,19 @@ export function Shares({ shares }: { readonly shares: readonly Share[] }) {
   );
 }
 
-export function NeedsUpgrade({ feature, items }: { readonly feature: string; readonly items: string }) {
+interface NeedsUpgradeProps {
+  readonly feature: string;
+  readonly items: string;
+  /** The first protocol with the feature. */
+  readonly protocol?: number;
+}
+
+export function NeedsUpgrade({ feature, items, protocol = 2 }: NeedsUpgradeProps) {
   return (
     <section class="card">
       <h2>This swarm has no {feature}</h2>
       <p>
-        {items} need protocol 2, but this swarm uses protocol 1. An operator can upgrade it with{' '}
+        {items} need protocol {protocol}, but this swarm uses an older one. An operator can upgrade it with{' '}
         <code>concordat member upgrade</code>.
       </p>
     </section>

@@ -1,13 +1,20 @@
-import { useState } from 'preact/hooks';
+import { usePlace } from '../feed/use-place';
 import { usePolled } from '../feed/use-polled';
 import { ask } from '../feed/requests';
+import { numberIn } from '../feed/views';
 import type { StateAnswer } from '../model/answers';
-import { BEGINNING, type ListPosition, requestOf, withPrefix } from '../model/state-pages';
 import { bytesText, sharesOf } from '../model/state-text';
+import { Filter, Unread } from './browsing';
 import { NeedsUpgrade, Shares } from './parts';
 import { Keys, Leases, Locks } from './state-lists';
 
-const askState = (place: ListPosition): Promise<StateAnswer> => ask('get_page_state', requestOf(place));
+const askState = (place: URLSearchParams): Promise<StateAnswer> =>
+  ask('get_page_state', {
+    prefix: place.get('prefix') ?? '',
+    keys_after: place.get('keys_after') ?? undefined,
+    locks_after: place.get('locks_after') ?? undefined,
+    leases_after: numberIn(place, 'leases_after'),
+  });
 
 function Fullness({ answer }: { readonly answer: StateAnswer }) {
   const { revision, usage } = answer;
@@ -27,39 +34,24 @@ function Fullness({ answer }: { readonly answer: StateAnswer }) {
 
 /** The view of keys, locks, leases and usage limits. */
 export function SharedState() {
-  const [place, setPlace] = useState(BEGINNING);
-  const { last, refusal } = usePolled(askState, place);
+  const { last, refusal } = usePolled(askState, usePlace());
   if (refusal?.code === 'NOT_SUPPORTED') return <NeedsUpgrade feature="shared state" items="Keys, leases and locks" />;
-  const why = refusal && (
-    <p class="refusal" role="alert">
-      The state cannot be read: {refusal.message}.
-    </p>
-  );
-  if (last === undefined) return why ?? <p class="quiet">Loading the state…</p>;
-  const lists = { ...last, onPlace: setPlace };
   return (
     <>
-      <Fullness answer={last.answer} />
-      <label class="prefix">
-        Keys and locks that begin with
-        <input
-          type="search"
-          autocomplete="off"
-          spellcheck={false}
-          value={place.prefix}
-          onInput={({ currentTarget }) => setPlace(withPrefix(place, currentTarget.value))}
-        />
-      </label>
-      {why}
-      <div class="cards">
-        <div class="column">
-          <Keys {...lists} />
+      {last && <Fullness answer={last.answer} />}
+      <Filter label="Keys and locks that begin with" name="prefix" resets={['keys_after', 'locks_after']} />
+      <Unread what="the state" refusal={refusal} isLoading={last === undefined} />
+      {last && (
+        <div class="cards">
+          <div class="column">
+            <Keys {...last} />
+          </div>
+          <div class="column">
+            <Locks {...last} />
+            <Leases {...last} />
+          </div>
         </div>
-        <div class="column">
-          <Locks {...lists} />
-          <Leases {...lists} />
-        </div>
-      </div>
+      )}
     </>
   );
 }

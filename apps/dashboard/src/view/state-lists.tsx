@@ -1,32 +1,28 @@
 import type { ClientNames } from '@concordat/shared-state/display-names';
 import type { ComponentChildren } from 'preact';
 import type { Claim, StateAnswer } from '../model/answers';
-import { emptyText, type List, nextPage, type ListPosition, previousPage } from '../model/state-pages';
-import { bytesText, ownerText, queueText, timeText, valueText } from '../model/state-text';
+import { emptyText, type List, nextCursor } from '../model/state-pages';
+import { bytesText, queueText, timeText, valueText } from '../model/state-text';
 import { grouped } from '../model/format';
-import { UntrustedText, Pager } from './parts';
+import { ClientLink } from './browsing';
+import { Link } from './link';
+import { UntrustedText } from './parts';
+import { PlacePager } from './place-pager';
 
 /** The properties of each list. */
 export interface ListProps {
   readonly answer: StateAnswer;
-  /** The list position that `answer` belongs to. */
-  readonly place: ListPosition;
-  readonly onPlace: (place: ListPosition) => void;
+  /** The place that `answer` belongs to. */
+  readonly place: URLSearchParams;
 }
 
 function Card(props: ListProps & { list: List; title: string; isEmpty: boolean; children: ComponentChildren }) {
-  const { list, title, isEmpty, answer, place, onPlace, children } = props;
+  const { list, title, isEmpty, answer, place, children } = props;
   return (
     <section class={`card ${list}`} aria-label={title}>
       <h2>{title}</h2>
       {isEmpty ? <p class="quiet">{emptyText(place, list)}</p> : children}
-      <Pager
-        what={list}
-        page={place[list].length + 1}
-        previous={previousPage(place, list)}
-        next={nextPage(place, list, answer)}
-        onPlace={onPlace}
-      />
+      <PlacePager what={list} place={place} name={`${list}_after`} filter="prefix" next={nextCursor(list, answer)} />
     </section>
   );
 }
@@ -64,7 +60,9 @@ export function Keys(props: ListProps) {
           {keys.entries.map((entry) => (
             <tr key={entry.key}>
               <th scope="row">
-                <UntrustedText text={entry.key} />
+                <Link to={{ view: 'state', key: entry.key }}>
+                  <UntrustedText text={entry.key} />
+                </Link>
               </th>
               <td>
                 <UntrustedText text={valueText(entry)} />
@@ -93,7 +91,8 @@ function ClaimLine({
       <div>
         {value !== '' && <UntrustedText text={value} />}
         <p class="facts client" title={owner}>
-          {fence !== null && `fence ${fence}, `}lease {lease} ({ownerText(owner, names)}), {timeText(leftMs)} left
+          {fence !== null && `fence ${fence}, `}lease {lease} (<ClientLink id={owner} names={names} />
+          ), {timeText(leftMs)} left
         </p>
       </div>
     </li>
@@ -145,7 +144,7 @@ export function Leases(props: ListProps) {
             <tr key={lease}>
               <th scope="row">{lease}</th>
               <td title={owner} class="client">
-                {ownerText(owner, props.answer.names)}
+                <ClientLink id={owner} names={props.answer.names} />
               </td>
               <td>
                 {timeText(leftMs)} <span class="facts">of {timeText(ttlMs)}</span>

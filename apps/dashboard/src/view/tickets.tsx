@@ -1,46 +1,62 @@
 import { useState } from 'preact/hooks';
+import { navigate } from '../feed/place';
+import { usePlace } from '../feed/use-place';
 import { usePolled } from '../feed/use-polled';
 import { ask } from '../feed/requests';
+import { numberIn } from '../feed/views';
 import type { AskedTicket, TicketsAnswer } from '../model/answers';
-import { visible } from '../model/state-text';
-import { FIRST_PAGES, pagesBeside, type TicketPosition, ticketsRequest } from '../model/ticket-pages';
+import { ownerText, visible } from '../model/state-text';
 import { budgetShare, haltText } from '../model/ticket-text';
 import { OwnKeyCard, useOwnKey } from './own-key';
-import { NeedsUpgrade, Pager, Shares, Whole } from './parts';
+import { NeedsUpgrade, Shares, Whole } from './parts';
+import { PlacePager } from './place-pager';
 import { AskedItem, DecidedItem } from './ticket-lists';
 import { Voting } from './voting';
 
 interface CardProps {
   readonly answer: TicketsAnswer;
-  /** The list position that `answer` belongs to. */
-  readonly place: TicketPosition;
-  readonly onPlace: (place: TicketPosition) => void;
+  /** The place that `answer` belongs to. */
+  readonly place: URLSearchParams;
   readonly ownId: string | undefined;
   readonly now: number;
 }
 
-const askTickets = (place: TicketPosition): Promise<TicketsAnswer> => ask('get_page_tickets', ticketsRequest(place));
+const askTickets = (place: URLSearchParams): Promise<TicketsAnswer> =>
+  ask('get_page_tickets', {
+    party: place.get('party') ?? undefined,
+    asked_before: numberIn(place, 'asked_before'),
+    unsure_before: numberIn(place, 'unsure_before'),
+  });
 
-function Asked(props: CardProps & { readonly isOwnOnly: boolean; readonly onVote: (ticket: AskedTicket) => void }) {
-  const { answer, place, onPlace, ownId, now, isOwnOnly, onVote } = props;
+/** The filter of the waiting tickets. A shared link can select the key of another person. */
+function OnlyFor({ ownId, answer }: CardProps) {
+  const place = usePlace();
+  const party = place.get('party') ?? ownId;
+  if (party === undefined) return null;
+  const isSet = place.has('party');
+  const toggle = (): void =>
+    navigate({ ...Object.fromEntries(place), asked_before: undefined, party: isSet ? undefined : party });
+  return (
+    <label class="only-mine client">
+      <input type="checkbox" checked={isSet} onChange={toggle} />
+      Only tickets waiting for {party === ownId ? 'me' : ownerText(party, answer.names)}
+    </label>
+  );
+}
+
+function Asked(props: CardProps & { readonly onVote: (ticket: AskedTicket) => void }) {
+  const { answer, place, ownId, now, onVote } = props;
   const { tickets, next } = answer.asked;
-  const isAll = place.asked.length === 0 && next === null;
+  const isAll = !place.has('asked_before') && next === null;
+  const party = place.get('party');
+  const whose = party === null ? 'a' : party === ownId ? 'your' : "this client's";
   return (
     <section class="card" aria-label="Waiting for a vote">
       <h2>Waiting for a vote</h2>
-      {ownId !== undefined && (
-        <label class="only-mine">
-          <input
-            type="checkbox"
-            checked={isOwnOnly}
-            onChange={() => onPlace({ ...place, asked: [], party: isOwnOnly ? undefined : ownId })}
-          />
-          Only tickets waiting for me
-        </label>
-      )}
+      <OnlyFor {...props} />
       {tickets.length === 0 ? (
         <p class="quiet">
-          No ticket {isAll ? '' : 'on this page '}is waiting for {place.party === undefined ? 'a' : 'your'} vote.
+          No ticket {isAll ? '' : 'on this page '}is waiting for {whose} vote.
         </p>
       ) : (
         <ul>
@@ -49,15 +65,15 @@ function Asked(props: CardProps & { readonly isOwnOnly: boolean; readonly onVote
           ))}
         </ul>
       )}
-      <Pager what="waiting tickets" {...pagesBeside(place, 'asked', answer)} onPlace={onPlace} />
+      <PlacePager what="waiting tickets" place={place} name="asked_before" filter="party" next={next} />
       <p class="hint">Newest first. This data comes from one member, is not verified, and may lag slightly.</p>
     </section>
   );
 }
 
-function Unsure({ answer, place, onPlace, ownId, now }: CardProps) {
+function Unsure({ answer, place, ownId, now }: CardProps) {
   const { tickets, next } = answer.unsure;
-  const isAll = place.unsure.length === 0 && next === null;
+  const isAll = !place.has('unsure_before') && next === null;
   return (
     <section class="card" aria-label="Unsure">
       <h2>Unsure</h2>
@@ -76,7 +92,7 @@ function Unsure({ answer, place, onPlace, ownId, now }: CardProps) {
           </ul>
         </>
       )}
-      <Pager what="unsure tickets" {...pagesBeside(place, 'unsure', answer)} onPlace={onPlace} />
+      <PlacePager what="unsure tickets" place={place} name="unsure_before" next={next} />
     </section>
   );
 }
@@ -121,9 +137,8 @@ function Halts({ answer: { halts, names } }: CardProps) {
 
 /** The view of waiting and unsure tickets, budgets and halts, in which a person can also vote. */
 export function Tickets({ now }: { readonly now: number }) {
-  const [place, setPlace] = useState(FIRST_PAGES);
   const [chosen, setChosen] = useState<AskedTicket>();
-  const { last, refusal } = usePolled(askTickets, place);
+  const { last, refusal } = usePolled(askTickets, usePlace());
   const key = useOwnKey();
   if (refusal?.code === 'NOT_SUPPORTED') return <NeedsUpgrade feature="tickets" items="Tickets" />;
   const why = refusal && (
@@ -132,14 +147,14 @@ export function Tickets({ now }: { readonly now: number }) {
     </p>
   );
   if (last === undefined) return why ?? <p class="quiet">Loading the tickets…</p>;
-  const cards = { ...last, onPlace: setPlace, ownId: key.voter?.id, now };
+  const cards = { ...last, ownId: key.voter?.id, now };
   return (
     <>
       {why}
       <Halts {...cards} />
       <div class="cards">
         <div class="column">
-          <Asked {...cards} isOwnOnly={place.party !== undefined} onVote={setChosen} />
+          <Asked {...cards} onVote={setChosen} />
         </div>
         <div class="column">
           <OwnKeyCard {...key} />

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { accessToken, keepAccessToken } from '../feed/requests';
+import { visible } from '../model/state-text';
 
 /** A browser refuses to send other characters in a header, so the server could never reject such a token. */
 const SENDABLE = /^[\x21-\x7e\xa1-\xff]+$/;
@@ -8,9 +9,10 @@ const REJECTED =
   'The server rejected this token. Enter the token itself, not its SHA-256 digest, or ask an operator for a new one.';
 
 /** A form for the access token that the server requires. */
-export function TokenForm() {
-  // The form appears only after a 401 response, so a stored token is one that the server rejected.
-  const [problem, setProblem] = useState(accessToken() === undefined ? undefined : REJECTED);
+export function TokenForm({ forbidden }: { readonly forbidden: string | undefined }) {
+  const rejection = forbidden === undefined ? REJECTED : `This token cannot open the page: ${visible(forbidden)}.`;
+  // The form appears only after a refusal, so a stored token is one that the server rejected.
+  const [problem, setProblem] = useState(accessToken() === undefined ? undefined : rejection);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const token = new FormData(event.currentTarget as HTMLFormElement).get('token');

@@ -3,9 +3,11 @@ import { z } from 'zod';
 import { added, text, texts, whole, openEnum, yesNo } from '../answer-fields';
 import { NOT_KNOWN } from '../errors';
 import { topic } from '../operation';
-import { fields, id, integer } from '../request-fields';
+import { anyText, fields, flag, id, integer } from '../request-fields';
+import { APPLICATIONS } from './applications';
 import { CHANGES } from './changes';
 import { EVIDENCE } from './evidence';
+import { CLIENTS } from './clients';
 import { LOG, WITNESSES } from './log';
 import { PROPOSALS } from './proposals';
 import { SECURITY_STATUS, THREATS } from './protection';
@@ -61,6 +63,10 @@ const askedTicket = shownTicket.extend({
   ),
 });
 const logger = id.optional().describe('The node id of the memory logger to ask. Default: any.');
+const shownClient = CLIENTS.list_clients.answer.shape.clients.element.extend({
+  report: CLIENTS.get_quotas.answer.shape.quotas.element.exactOptional().describe("The client's quota and its use."),
+});
+const shownApp = APPLICATIONS.get_app.answer.shape.app.extend({ code: text.exactOptional(), code_bytes: whole });
 const yes = z.literal(true);
 const order = z.union(
   [
@@ -76,6 +82,8 @@ const order = z.union(
 const read = { since: '0.1.0', role: 'reader', ignoresQuery: true } as const;
 /** Common properties of the operations that are forwarded to a member. The member validates the proposal id. */
 const forwarded = { ...read, request: fields({ proposal_id: text }), errors: [...NOT_KNOWN, 'NO_MEMBER'] } as const;
+
+const browsed = { since: '0.6.0', role: 'reader', errors: ['NOT_SUPPORTED', 'NO_MEMBER'] } as const;
 
 export const PAGE = topic('The live page', ['page'], {
   get_page: {
@@ -133,6 +141,45 @@ export const PAGE = topic('The live page', ['page'], {
       names,
     }),
     errors: ['NOT_SUPPORTED', 'NO_MEMBER'],
+  },
+  get_page_key: {
+    summary: "Returns a key's entry with its whole value from a member's local state, or null if the key is absent.",
+    ...browsed,
+    http: 'GET /api/v1/page/key',
+    request: fields({ key }),
+    answer: STATE.get_key.answer.omit({ proof: true }),
+  },
+  get_page_clients: {
+    summary: 'Returns one result page of the admitted clients with their quotas, and the shares of the parties.',
+    ...browsed,
+    http: 'GET /api/v1/page/clients',
+    request: fields({
+      search: anyText.default('').describe('A client id, or the beginning of a party, a name or `party/name`.'),
+      after: CLIENTS.list_clients.request.shape.after,
+    }),
+    answer: CLIENTS.get_quotas.answer.extend({ clients: z.array(shownClient), next: text.nullable() }),
+  },
+  get_page_client: {
+    summary: 'Returns one client with its quota, and the namespaces that name it.',
+    ...browsed,
+    http: 'GET /api/v1/page/client',
+    request: fields({ client: anyText.describe('A client id, or `party/name`.') }),
+    answer: z.object({ client: shownClient, namespaces: z.array(z.object({ prefix: text, writes: yesNo })) }),
+    errors: ['UNKNOWN_CLIENT', ...browsed.errors],
+  },
+  get_page_apps: {
+    summary: "Lists the applications from a member's local state.",
+    ...browsed,
+    http: 'GET /api/v1/page/apps',
+    answer: APPLICATIONS.list_apps.answer,
+  },
+  get_page_app: {
+    summary: "Returns one application from a member's local state.",
+    ...browsed,
+    http: 'GET /api/v1/page/app',
+    request: fields({ app: anyText, code: flag.describe('If true, the response includes the code.') }),
+    answer: APPLICATIONS.get_app.answer.extend({ app: shownApp, names }),
+    errors: ['UNKNOWN_APP', ...browsed.errors],
   },
   get_page_tickets: {
     summary:

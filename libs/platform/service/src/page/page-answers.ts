@@ -14,6 +14,7 @@ type PassedOn =
   | 'explain_proposal'
   | 'propose'
   | 'get_state_usage'
+  | 'get_key'
   | 'list_keys'
   | 'list_locks'
   | 'list_leases'
@@ -30,6 +31,10 @@ type PassedOn =
   | 'get_clients'
   | 'get_evidence'
   | 'list_log_heads'
+  | 'list_clients'
+  | 'get_quotas'
+  | 'list_apps'
+  | 'get_app'
   | 'submit_state';
 
 const LISTED_DECISIONS = 24;

@@ -6,8 +6,9 @@ import { parsed } from '../parsed';
 import { PageAnswers } from './page-answers';
 import { pageChanges } from './page-changes';
 import { pageLogProof, searchPageLog } from './page-log';
+import { pageClient, pageClients } from './page-clients';
 import { type PageSource } from './page-source';
-import { pageState } from './page-state';
+import { pageApp, pageState } from './page-state';
 import { pageTicket, pageTickets, passVoteOn } from './page-tickets';
 
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
@@ -41,6 +42,11 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     get_page_proposal: (request) => answers.ofMembers('get_proposal', request),
     explain_page_proposal: (request) => answers.ofMembers('explain_proposal', request),
     get_page_state: (request) => answers.withNames(pageState(answers, request)),
+    get_page_key: ({ key }) => answers.ofMembers('get_key', { key, read: 'any' }),
+    get_page_clients: (request) => pageClients(answers, request),
+    get_page_client: ({ client }) => pageClient(answers, client),
+    get_page_apps: () => answers.ofMembers('list_apps', { read: 'any' }),
+    get_page_app: (request) => answers.withNames(pageApp(answers, request)),
     get_page_tickets: (request) => answers.withNames(pageTickets(answers, request)),
     get_page_ticket: ({ ticket }) => answers.withNames(pageTicket(answers, ticket)),
     get_page_arguments: (request) => answers.ofMembers('get_arguments', request),

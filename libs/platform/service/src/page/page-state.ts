@@ -41,3 +41,13 @@ export async function pageState(
   }));
   return { revision, usage, limits, keys: { ...keys, entries }, locks: { ...locks, locks: shown }, leases };
 }
+
+/** Returns an application. The page polls, so the response has the large code only on request. Rejects with an ApiError. */
+export async function pageApp(
+  members: Pick<PageAnswers, 'ofMembers'>,
+  { app: name, code: hasCode }: InputOf<'get_page_app'>,
+): Promise<AnswerOf<'get_page_app'>> {
+  const { revision, app } = await members.ofMembers('get_app', { app: name, read: 'any' });
+  const { code, ...details } = app;
+  return { revision, app: { ...details, code_bytes: Buffer.byteLength(code), ...(hasCode && { code }) } };
+}

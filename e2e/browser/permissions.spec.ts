@@ -1,0 +1,68 @@
+import { type Browser, type Page } from 'playwright-core';
+import { PartySwarm } from '../src/restricted/party-swarm';
+import { Swarm } from '../src/testing/swarm';
+import { PageOpener, startBrowser } from './browser';
+import { openView, press } from './live-page';
+import { auditScreens } from './screens';
+
+async function enterToken(page: Page, token: string): Promise<void> {
+  await page.getByLabel('Access token', { exact: true }).fill(token);
+  await press(page, 'Connect');
+}
+
+describe('a link to a key, a client or an application', () => {
+  let browser: Browser;
+  let opener: PageOpener;
+
+  beforeAll(async () => {
+    browser = await startBrowser();
+    opener = new PageOpener(browser);
+  });
+  afterEach(() => opener.expectNoErrorOrForeignHost());
+  afterAll(() => browser.close());
+
+  it('opens after the token is entered, and shows nothing to a restricted client', async () => {
+    const parties = await PartySwarm.start({ nodes: 1 });
+    try {
+      const agent = await parties.admit('node-0', 'agent');
+      const link = `${parties.swarm.member(0).url}/?view=clients&client=node-0/agent`;
+      const page = await opener.open(link);
+      await page.getByLabel('Access token', { exact: true }).waitFor();
+      await auditScreens(page, 'token');
+      await enterToken(page, parties.token);
+      await page.getByText(agent.id, { exact: true }).waitFor();
+
+      const restricted = await opener.open(link);
+      await enterToken(restricted, agent.proofFor('node-0'));
+      await restricted.getByRole('alert').getByText('restricted').waitFor();
+      expect(await restricted.innerText('body')).not.toContain(agent.id);
+      await Promise.all([page.close(), restricted.close()]);
+    } finally {
+      await parties.stop();
+    }
+  });
+
+  it.each([
+    [1, 'This swarm has no shared state'],
+    [3, 'This key does not exist'],
+  ])('names the upgrade that a swarm of protocol %i needs', async (protocol, ofKey) => {
+    const swarm = await Swarm.start({ nodes: 1, protocol });
+    try {
+      const { url } = swarm.member(0);
+      const page = await opener.open(`${url}/?view=state&key=a`);
+      await page.getByText(ofKey).waitFor();
+      for (const [view, title, item, text] of [
+        ['clients', 'Clients', 'client=a/b', 'Clients and quotas need protocol 4'],
+        ['apps', 'Applications', 'app=a', 'Applications need protocol 4'],
+      ] as const) {
+        await openView(page, title);
+        await page.getByText(text).waitFor();
+        await page.goto(`${url}/?view=${view}&${item}`);
+        await page.getByText(text).waitFor();
+      }
+      await page.close();
+    } finally {
+      await swarm.stop();
+    }
+  });
+});
