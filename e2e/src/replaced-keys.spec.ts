@@ -115,6 +115,7 @@ describe('a restricted agent whose key is replaced', () => {
     await expect(watched).rejects.toMatchObject({ code: 'ACCESS_ENDED' });
     await expect(pay(old, 4, 100)).rejects.toThrow('replaced');
     await until('the lock is lost', () => lost.aborted);
+    await expect(alpha.run('concordat party replace-key payer')).rejects.toThrow('no key was replaced');
     next = await connectAs(alpha, 'payer-new');
     const lock = await next.state.lock('jobs/lock');
     expect(lock.fence).toBeGreaterThan(fence);

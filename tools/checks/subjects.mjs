@@ -91,6 +91,7 @@ export const NOT_ABOUT_THE_ENGINES = [
   'e2e/src/operators-full-table.spec.ts',
   'e2e/src/operators-python.spec.ts',
   'e2e/src/operators.spec.ts',
+  'e2e/src/output-files.spec.ts',
   'e2e/src/page-space.spec.ts',
   'e2e/src/party-clients.spec.ts',
   'e2e/src/party-renewal.spec.ts',

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { MEMBER_FLAGS } from '@concordat/local-swarm';
 import { Writer } from '@concordat/protocol';
-import { genesisLedger, SnapshotWriter } from '@concordat/recovery';
+import { genesisLedger, snapshotHead, snapshotRecords } from '@concordat/recovery';
 import { RecordedSwarm } from '@concordat/recovery/testing';
 import { type Load, Payer } from './payer';
 
@@ -54,11 +55,9 @@ class Steps {
     swarm.time = time;
     while (ledger.executed < genesis.table.checkpointInterval) swarm.operate({ op: 'tick' });
     const { header, records } = swarm.snapshot(ledger.executed);
-    const writer = new SnapshotWriter(file);
-    writer.begin(header);
-    for (let at = 0; at < records.length; at += PAGES_AT_ONCE) writer.append(records.slice(at, at + PAGES_AT_ONCE));
-    writer.commit();
-    writer.close();
+    writeFileSync(file, snapshotHead(header));
+    for (let at = 0; at < records.length; at += PAGES_AT_ONCE)
+      appendFileSync(file, snapshotRecords(records.slice(at, at + PAGES_AT_ONCE)));
   }
 
   private get payer(): Payer {

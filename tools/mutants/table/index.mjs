@@ -31,6 +31,7 @@ import { READ_PERMISSIONS } from './read-permissions.mjs';
 import { NEST_CALLERS } from './nest-callers.mjs';
 import { MEMBER_CALLS } from './member-calls.mjs';
 import { APPLICATION_LOAD } from './application-load.mjs';
+import { OUTPUT_FILES } from './output-files.mjs';
 import { OVERLOAD } from './overload.mjs';
 import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
@@ -175,6 +176,7 @@ export const MUTANTS = [
   ...LASTING_ACTIONS,
   ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
+  ...OUTPUT_FILES,
   ...STATE_CLIENT,
   ...APP_CLIENT,
   ...FAILURES,

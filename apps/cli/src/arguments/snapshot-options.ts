@@ -1,5 +1,7 @@
+import { type Genesis } from '@concordat/protocol';
 import { usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
+import { type Output } from '../output/output';
 import { type Session } from '../session';
 import type { SnapshotStartOptions } from '../snapshot/found-successor';
 import { time } from './time';
@@ -33,3 +35,15 @@ export const snapshotOptions = (command: Command, session: Session, { isJoint = 
       const { foundSuccessor } = await import('../snapshot/found-successor');
       command.setOptionValue('predecessor', foundSuccessor(options.fromSnapshot, options, session));
     });
+
+/** Warns if an existing successor was created with another `--stopped-at`. A script may pass the current time in each run. */
+export function warnOfOtherStop(
+  { stoppedAt }: Pick<SnapshotStartOptions, 'stoppedAt'>,
+  { predecessor }: Genesis,
+  output: Output,
+): void {
+  if (stoppedAt === undefined || predecessor === undefined || stoppedAt === predecessor.stoppedAt) return;
+  output.warning(
+    `--stopped-at has no effect, because the successor exists, and keeps the time ${new Date(predecessor.stoppedAt).toISOString()}. Another time needs a new directory.`,
+  );
+}

@@ -1,11 +1,14 @@
-import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
 import { failureMessage, validateRequest, type ChangeDraft, type SwarmIdentity } from '@concordat/shared-state';
-import { cellText, messageOf, readGenesisFile, readJson, replaceFile, shellWord, usageError } from '@concordat/tooling';
+import { cellText, readGenesisFile, readJson, shellWord, usageError } from '@concordat/tooling';
+import { type Output } from '../output/output';
+import { createJsonOutput, writeJsonOutput } from '../output/output-file';
 
 const FORMAT = 'concordat.change.v1';
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
+const OWNER_ONLY = 0o600;
 
 /** An approval or a withdrawal, without its signature. */
 export type UnsignedRequest =
@@ -24,19 +27,26 @@ export const swarmOf = (genesisFile: string): SwarmIdentity => ({
   swarmId: swarmId(nativeHash, readGenesisFile(genesisFile)),
 });
 
-/** Writes or replaces a change file. Throws a CliError on failure. */
-export function writeChangeFile(path: string, swarm: SwarmIdentity, content: ChangeFile): void {
-  try {
-    replaceFile(path, `${JSON.stringify({ format: FORMAT, swarm_id: swarm.swarmId, ...content }, null, 2)}\n`);
-  } catch (thrown) {
-    throw usageError(`cannot write ${path}: ${messageOf(thrown)}.`, { cause: thrown });
-  }
+const toJson = (swarm: SwarmIdentity, content: ChangeFile): object => ({
+  format: FORMAT,
+  swarm_id: swarm.swarmId,
+  ...content,
+});
+
+/** Replaces a change file that was read as `before`. If another signer has changed it since, that version is kept. */
+export function replaceChangeFile(
+  path: string,
+  swarm: SwarmIdentity,
+  { before, after }: Readonly<Record<'before' | 'after', ChangeFile>>,
+  output: Output,
+): void {
+  const supersedes = (earlier: string): boolean => isDeepStrictEqual(readChangeFile(earlier, swarm), before);
+  writeJsonOutput(path, toJson(swarm, after), { output, supersedes, isPrivate: true });
 }
 
 /** Writes a new file for an offline key, and returns the text that names the next steps. Throws a CliError on failure. */
 export function createChangeFile(path: string, genesisFile: string, request: UnsignedRequest): string {
-  if (existsSync(path)) throw usageError(`${path} already exists: choose another file.`);
-  writeChangeFile(path, swarmOf(genesisFile), { request, signatures: [] });
+  createJsonOutput(path, toJson(swarmOf(genesisFile), { request, signatures: [] }), OWNER_ONLY);
   const file = shellWord(path);
   return `Wrote ${path}. Run \`concordat operator change sign ${file}\` where the key is, and then \`concordat operator change submit ${file}\`.`;
 }

@@ -1,9 +1,10 @@
-import { closeSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DraftFile, temporaryName } from '@concordat/files';
+import { temporaryName } from '@concordat/files';
 import { writing } from '@concordat/tooling';
-import { fileToReplace } from '../output/replaced-file';
+import { OutputFile, type OutputOptions } from '../output/output-file';
+import { targetOf } from '../output/output-target';
 
 /** Exports contain the arguments of tickets, so only the owner may read them. */
 const EXPORT_MODE = 0o600;
@@ -21,9 +22,9 @@ export class ExportBody {
 
   constructor(
     private readonly path: string,
-    private readonly beforeReplacing?: (file: string, header: string) => void,
+    private readonly options: Pick<OutputOptions, 'output' | 'supersedes'>,
   ) {
-    const file = fileToReplace(path);
+    const file = targetOf(path);
     const name = temporaryName(file ?? join(tmpdir(), 'concordat-log'));
     this.subject = file === undefined ? `the temporary copy of ${path} in ${tmpdir()}` : path;
     this.descriptor = writing(this.subject, () => openSync(name, 'wx+', EXPORT_MODE));
@@ -48,25 +49,16 @@ export class ExportBody {
     this.end = bytes;
   }
 
-  /** Writes the header and the lines. An earlier file is replaced only when the export is complete and durable. */
+  /** Writes the header and the lines as an OutputFile. */
   save(header: string): void {
-    const { path } = this;
-    const target = fileToReplace(path);
-    const file = writing(path, () =>
-      target === undefined ? openDevice(path) : new DraftFile(target, { mode: EXPORT_MODE }),
-    );
-    try {
-      writing(path, () => file.write(`${header}\n`));
-      for (let at = 0; at < this.end;) {
-        const chunk = this.read(at);
-        writing(path, () => file.write(chunk));
-        at += chunk.length;
-      }
-      if (target !== undefined) this.beforeReplacing?.(target, header);
-      writing(path, () => file.commit());
-    } finally {
-      writing(path, () => file.close());
+    using file = new OutputFile(this.path, { ...this.options, isPrivate: true });
+    file.write(`${header}\n`);
+    for (let at = 0; at < this.end;) {
+      const chunk = this.read(at);
+      file.write(chunk);
+      at += chunk.length;
     }
+    file.commit();
   }
 
   close(): void {
@@ -81,14 +73,4 @@ export class ExportBody {
       return buffer.subarray(0, count);
     });
   }
-}
-
-/** A pipe or device cannot be replaced, so it receives the parts directly. */
-function openDevice(path: string): Pick<DraftFile, 'write' | 'commit' | 'close'> {
-  const descriptor = openSync(path, 'w');
-  return {
-    write: (part) => writeFileSync(descriptor, part),
-    commit: () => undefined,
-    close: () => closeSync(descriptor),
-  };
 }

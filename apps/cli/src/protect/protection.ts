@@ -26,10 +26,10 @@ import {
   readGenesisFile,
   usageError,
   type ExitCode,
-  writeOut,
 } from '@concordat/tooling';
 import { brokerUrlOf } from '../discovery/broker';
 import { needsSeveralOperators } from '../guards/current-table';
+import { checkOutput, writeJsonOutput, writeOutput } from '../output/output-file';
 import { type Session, tokenOf } from '../session';
 import { assess, type Sample } from './assessment';
 import { waitForMember, noMemberReachable } from './reachability';
@@ -62,6 +62,8 @@ const SAMPLE_EVERY_MS = 1_000;
 /** The maximum number of samples kept for the whole monitoring period. */
 const SAMPLES_MAX = 2_000;
 
+const pageOf = (report: string): string => `${report.replace(/\.json$/, '')}.html`;
+
 /** Monitors a running swarm and writes a security report. Starts the guards if they are not already running. */
 export class Protection {
   private readonly genesisFile: string;
@@ -87,7 +89,8 @@ export class Protection {
   }
 
   async run(): Promise<ExitCode> {
-    const { nats } = this.options;
+    const { nats, outputReport } = this.options;
+    for (const file of [outputReport, pageOf(outputReport)]) checkOutput(file);
     if (nats !== undefined) await waitForMember(this.genesis, nats);
     const running = await this.running();
     const guards = running === undefined ? await this.deploy() : undefined;
@@ -252,16 +255,17 @@ export class Protection {
     ];
     const committee = new Committee(this.genesis.table, nativeHash);
     const assessment = assess({ status, events, committee, timeline: this.timeline, monitoredMs });
-    const page = `${file.replace(/\.json$/, '')}.html`;
-    writeOut(file, `${JSON.stringify(assessment, undefined, 2)}\n`);
+    const { output } = this.session;
+    const page = pageOf(file);
+    writeJsonOutput(file, assessment, { output });
     // Import lazily: the chart library is as large as the rest of the CLI, and other commands do not need it.
     const { reportPage } = await import('./report');
-    writeOut(page, reportPage(assessment));
+    writeOutput(page, reportPage(assessment), { output });
     if (status.consensus.connected_nodes.length === 0)
       throw noMemberReachable(this.genesis, `any more (${file} contains the observations so far)`);
     const { highest_threat_level: highest } = assessment.threat_analysis;
     const summary = { report: file, page, threat_level: status.security.threat_level, highest_threat_level: highest };
-    this.session.output.result(
+    output.result(
       summary,
       () => `Threat level ${status.security.threat_level}, highest observed ${highest}. See ${file} and ${page}.`,
     );

@@ -1,11 +1,20 @@
 import { type AnswerOf } from '@concordat/api';
 import { must } from '@concordat/client/internal';
 import { type Genesis, genesisToJson } from '@concordat/protocol';
-import { type Snapshot, type SnapshotTrust, SnapshotVerifier, SnapshotWriter } from '@concordat/recovery';
+import {
+  peekSnapshot,
+  type Snapshot,
+  snapshotHead,
+  snapshotRecords,
+  type SnapshotTrust,
+  SnapshotVerifier,
+} from '@concordat/recovery';
 import { CliError, EXIT, fetchChain, type HttpApi } from '@concordat/tooling';
 import { apiOf } from '../member-api';
+import { type Output } from '../output/output';
+import { OutputFile } from '../output/output-file';
 import { memberUrlOf, type ServerOptions, type Session } from '../session';
-import { onSnapshot, snapshotError } from './snapshot-check';
+import { snapshotError } from './snapshot-check';
 
 /** The time for which a member that does not respond delays the choice of a member. */
 const OFFER_TIMEOUT_MS = 5_000;
@@ -42,7 +51,7 @@ async function offerOf(api: HttpApi, { swarmId }: SnapshotTrust): Promise<Answer
   );
 }
 
-async function download(api: HttpApi, claimed: number, request: SnapshotRequest): Promise<Snapshot> {
+async function download(api: HttpApi, claimed: number, request: SnapshotRequest, output: Output): Promise<Snapshot> {
   const { genesis, trust, file = '', savedSequence = 0 } = request;
   // Ask again, because the first offer may have expired during a failed download from another member.
   const { base, sequence, certified, state_bytes, swarm_id } = await offerOf(api, trust);
@@ -56,23 +65,23 @@ async function download(api: HttpApi, claimed: number, request: SnapshotRequest)
   const epochs = await fetchChain(api, genesis, trust.maxEpochAge);
   const header = { swarm_id, sequence, state_bytes, certified, genesis: genesisToJson(genesis), epochs };
   const verifier = new SnapshotVerifier(header, trust);
-  const writer = request.file === undefined ? undefined : onSnapshot(file, () => new SnapshotWriter(file));
-  try {
-    onSnapshot(file, () => writer?.begin(header));
-    for (let from = 0; !verifier.isComplete;) {
-      const page = await api.call('list_snapshot_records', { base, sequence, from });
-      const records = page.records.map((record) => Buffer.from(record, 'base64url'));
-      must(records.length > 0, 'it is truncated');
-      for (const record of records) verifier.add(record);
-      onSnapshot(file, () => writer?.append(records));
-      from += records.length;
-    }
-    const snapshot = verifier.finish();
-    onSnapshot(file, () => writer?.commit());
-    return snapshot;
-  } finally {
-    writer?.close();
+  const supersedes = (earlier: string): boolean => {
+    const saved = peekSnapshot(earlier);
+    return saved?.swarmId === swarm_id && saved.sequence <= sequence;
+  };
+  using saving = request.file === undefined ? undefined : new OutputFile(file, { output, supersedes, isPrivate: true });
+  saving?.write(snapshotHead(header));
+  for (let from = 0; !verifier.isComplete;) {
+    const page = await api.call('list_snapshot_records', { base, sequence, from });
+    const records = page.records.map((record) => Buffer.from(record, 'base64url'));
+    must(records.length > 0, 'it is truncated');
+    for (const record of records) verifier.add(record);
+    saving?.write(snapshotRecords(records));
+    from += records.length;
   }
+  const snapshot = verifier.finish();
+  saving?.commit();
+  return snapshot;
 }
 
 /**
@@ -91,7 +100,7 @@ export async function fetchSnapshot(
   let failure: unknown = answers.find((answer) => answer.status === 'rejected')?.reason;
   for (const offer of offers.sort((a, b) => b.sequence - a.sequence)) {
     try {
-      const snapshot = await download(offer.api, offer.sequence, request);
+      const snapshot = await download(offer.api, offer.sequence, request, output);
       if (offer.incomplete === true) {
         const message = `the snapshot lacks acknowledged writes, because ${offer.api.server} failed to replay the decisions after sequence ${offer.sequence}. Start the earlier build or a corrected one, and save another snapshot.`;
         output.event({ event: 'snapshot_incomplete', message }, `warning: ${message}`);

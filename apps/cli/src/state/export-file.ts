@@ -1,11 +1,13 @@
-import { createWriteStream } from 'node:fs';
-import { pipeline } from 'node:stream/promises';
 import { type StateClient } from '@concordat/client/internal';
-import { EXIT, messageOf, systemCode, usageError, type ExitCode } from '@concordat/tooling';
+import { EXIT, type ExitCode } from '@concordat/tooling';
+import { OutputFile } from '../output/output-file';
 import { type Session } from '../session';
 import type { ExportedKeys } from '../snapshot/snapshot-keys';
+import { supersedesAppExport, supersedesKeys } from './earlier-export';
 import type { ExportHeader } from './import-file';
 import { atOneRevision, type Page } from './listing';
+
+const CHUNK_LENGTH = 64 * 1024;
 
 /** Reads the keys under a prefix through a quorum, all at one revision. */
 export const currentKeys = ({ state }: StateClient, prefix: string, timeoutMs: number): Promise<Omit<Page, 'more'>> =>
@@ -14,12 +16,24 @@ export const currentKeys = ({ state }: StateClient, prefix: string, timeoutMs: n
     changes: (after) => state.changes(prefix, after, { timeoutMs }),
   });
 
+/** Joins lines, so that a large export needs few system calls. */
+function* chunked(lines: Iterable<string>): Generator<string> {
+  let chunk = '';
+  for (const line of lines) {
+    chunk += line;
+    if (chunk.length < CHUNK_LENGTH) continue;
+    yield chunk;
+    chunk = '';
+  }
+  yield chunk;
+}
+
 /** Writes keys as JSON lines to the file `out`, or to standard output, and prints a summary. */
-export async function writeExport(
+export function writeExport(
   { revision, entries, warning, header }: ExportedKeys & { readonly header?: ExportHeader },
   out: string | undefined,
   session: Session,
-): Promise<ExitCode> {
+): ExitCode {
   let exported = 0;
   function* lines(): Generator<string> {
     if (header !== undefined) yield `${JSON.stringify(header)}\n`;
@@ -29,10 +43,12 @@ export async function writeExport(
     }
   }
   if (out === undefined) for (const line of lines()) session.surroundings.out(session.output.displayed(line));
-  else
-    await pipeline(lines(), createWriteStream(out)).catch((thrown: unknown) => {
-      throw usageError(`${out} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
-    });
+  else {
+    const supersedes = header === undefined ? supersedesKeys : supersedesAppExport(header.app);
+    using file = new OutputFile(out, { output: session.output, supersedes });
+    for (const some of chunked(lines())) file.write(some);
+    file.commit();
+  }
   if (warning !== undefined) session.output.event({ event: 'may_be_stale', message: warning }, `warning: ${warning}`);
   const summary = { exported, revision, ...(warning !== undefined && { may_be_stale: true }) };
   const human = `${exported} exported, revision ${revision}`;

@@ -34,7 +34,8 @@ export interface Founding extends SwarmForm, OperatorForm {
   readonly nodes?: number;
   readonly swarm: string;
   readonly f?: number;
-  readonly scheme: SignatureScheme;
+  /** Defaults to the scheme of an existing genesis, or to Ed25519. */
+  readonly scheme?: SignatureScheme | undefined;
 }
 
 /** Returns the names of the identity directories in `out`, including incomplete ones. */
@@ -69,7 +70,7 @@ function genesisIn(out: string): Genesis | undefined {
  * CliError on failure.
  */
 export function foundSwarm(files: Files, out: string, founding: Founding): Genesis {
-  const { swarm, scheme, f } = founding;
+  const { swarm, scheme = 'ed25519', f } = founding;
   const there = genesisIn(out);
   if (there !== undefined) {
     checkFounding(out, there, founding);
@@ -107,6 +108,13 @@ function checkFounding(out: string, { swarm, table }: Genesis, founding: Foundin
   const { nodes = table.members.length } = founding;
   if (nodes !== table.members.length)
     throw usageError(`${out} contains a swarm of ${table.members.length} members, but --nodes is ${nodes}: ${way}.`);
+  const rows = [
+    ['--f', founding.f, table.f],
+    ['--scheme', founding.scheme, table.signatureScheme],
+  ] as const;
+  for (const [option, wanted, has] of rows)
+    if (wanted !== undefined && wanted !== has)
+      throw usageError(`${out} contains a swarm that was created with ${option} ${has}, not ${wanted}: ${way}.`);
   checkForm(out, founding, table, way);
   checkOperatorForm(out, founding, table);
   for (const { nodeId, publicKey } of table.members) {

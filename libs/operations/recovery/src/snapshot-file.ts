@@ -1,7 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { must } from '@concordat/client/internal';
 import { parseExactly } from '@concordat/client/verify';
-import { DraftFile } from '@concordat/files';
 import { asciiBytes, unlessThrown, Writer } from '@concordat/protocol';
 import {
   headerFields,
@@ -62,16 +61,13 @@ export const readSnapshot = (file: string, trust: SnapshotTrust): Snapshot =>
     return verifier.finish();
   });
 
-/** Writes a snapshot file that only its owner can read. An existing file stays intact until `commit`. */
-export class SnapshotWriter extends DraftFile {
-  begin(header: object): void {
-    this.write(FIRST_LINE);
-    this.append([Buffer.from(JSON.stringify(header))]);
-  }
-
-  append(records: readonly Uint8Array[]): void {
-    const writer = new Writer();
-    for (const record of records) writer.long(record);
-    this.write(writer.bytes());
-  }
+/** Returns the bytes of records, which follow the head of a snapshot file. */
+export function snapshotRecords(records: readonly Uint8Array[]): Uint8Array {
+  const writer = new Writer();
+  for (const record of records) writer.long(record);
+  return writer.bytes();
 }
+
+/** Returns the bytes with which a snapshot file starts. */
+export const snapshotHead = (header: object): Uint8Array =>
+  Buffer.concat([FIRST_LINE, snapshotRecords([Buffer.from(JSON.stringify(header))])]);

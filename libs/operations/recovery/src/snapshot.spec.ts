@@ -5,7 +5,7 @@ import { CertificateError } from '@concordat/client/verify';
 import { nativeHash } from '@concordat/crypto';
 import { genesisFromJson, genesisToJson, swarmId, ZERO_DIGEST } from '@concordat/protocol';
 import { temporaryFolder } from '@concordat/tooling/testing';
-import { readSnapshot, SnapshotWriter } from './snapshot-file';
+import { readSnapshot } from './snapshot-file';
 import { type Snapshot, type SnapshotTrust } from './snapshot-verifier';
 import { checkSuccessorProtocol, initialStateFor, predecessorOf } from './successor';
 import { RecordedSwarm, type SnapshotParts, writeSnapshot } from './testing/recorded-swarm';
@@ -99,14 +99,6 @@ describe("a snapshot (verifiable backup of the cluster's state)", () => {
       const verdict = verdictOf(() => readSnapshot(file, { swarmId: id }));
       expect('reason' in verdict || verdict.pages?.digest === pages?.digest).toBe(true);
     }
-  });
-
-  it('stays intact if an attempt to overwrite its file with a new snapshot is aborted', () => {
-    const before = readFileSync(writeSnapshot(file, valid));
-    const writer = new SnapshotWriter(file);
-    writer.begin(header);
-    writer.close();
-    expect(readFileSync(file)).toEqual(before);
   });
 });
 

@@ -37,7 +37,7 @@ export { HttpApi, type ChangeState, type HttpCallOptions, type ProposalState } f
 export { hasFormat, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';
 export { aborted, FORCE_STOP_AFTER_MS, processLifetime, type Lifetime } from './lifetime';
 export { createMemberKeys, keyFileOf, localNodeId, makeKey, OPERATOR_KEY, readMemberKey } from './member-keys';
-export { fileStep, writeOut, writing } from './output-file';
+export { fileStep, writing } from './output-file';
 export { isSamePath, isWithin, realPath } from './paths';
 export { offlineEnvironment } from './offline-environment';
 export { renderTable } from './render-table';

@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { systemCode } from '@concordat/files';
 import { messageOf, usageError } from './errors';
 
@@ -12,7 +11,3 @@ export function fileStep<T>(failure: string, act: () => T): T {
 }
 
 export const writing = <T>(subject: string, act: () => T): T => fileStep(`${subject} cannot be written`, act);
-
-/** Writes an output file in place, because the user may name a pipe or a link. Throws a CliError on failure. */
-export const writeOut = (file: string, content: string | Uint8Array): void =>
-  writing(file, () => writeFileSync(file, content));

@@ -1,12 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { EpochChainJson } from '@concordat/client/internal';
 import { type Epochs } from '@concordat/protocol';
-import { epochsIn, EXIT, fetchChain, readChain, readGenesisFile, renderTable, writeOut } from '@concordat/tooling';
+import { epochsIn, EXIT, fetchChain, readGenesisFile, renderTable } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { maxEpochAgeOption } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { type Output } from '../../output/output';
-import { fileToReplace, keepAsOld } from '../../output/replaced-file';
+import { writeJsonOutput } from '../../output/output-file';
+import { supersedesJson } from '../../output/supersedes-json';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 
 interface EpochsOptions extends ServerOptions {
@@ -41,21 +43,12 @@ export function registerEpochs(program: Command, session: Session): void {
     );
 }
 
-/** Keeps the chain of another swarm, because after a restore no member can send it again. */
+/** Members may have collected different signatures for the same table, so only the tables are compared. */
 function saveChain(path: string, chain: EpochChainJson, output: Output): void {
-  const file = fileToReplace(path);
-  if (file !== undefined && isOtherChain(file, chain)) keepAsOld(file, 'the only epoch chain of another swarm', output);
-  writeOut(path, `${JSON.stringify(chain, undefined, 2)}\n`);
-}
-
-function isOtherChain(file: string, { format, swarm_id }: EpochChainJson): boolean {
-  try {
-    const earlier = readChain(file) as Partial<EpochChainJson> | null;
-    return earlier?.format === format && earlier.swarm_id !== swarm_id;
-  } catch {
-    // The file is missing or is not JSON.
-    return false;
-  }
+  const supersedes = supersedesJson(chain, ({ changes }) =>
+    changes.every(({ table }, at) => isDeepStrictEqual(table, chain.changes[at]?.table)),
+  );
+  writeJsonOutput(path, chain, { output, supersedes });
 }
 
 const describeEpochs = ({ all }: Epochs): string =>

@@ -117,6 +117,14 @@ describe("`concordat audit evidence` (proofs of a member's misbehaviour)", () =>
     ]);
   });
 
+  it('converts a file with --out, and keeps the earlier content of that name', async () => {
+    await ask(idOf('node-3'), '--out', file('source.json'));
+    writeFileSync(file('converted'), 'other evidence');
+    const { exitCode, err } = await ask('--file', file('source.json'), '--out', file('converted'));
+    expect([exitCode, readFileSync(/kept as (.+)\.\n/.exec(err)![1]!, 'utf8')]).toEqual([EXIT.done, 'other evidence']);
+    expect(new Uint8Array(readFileSync(file('converted')))).toEqual(proofs.get(idOf('node-3'))?.proof);
+  });
+
   it('saves a proof as a JSON file that `concordat verify` accepts unless the file is modified', async () => {
     expect((await ask(idOf('node-3'), '--out', file('proof.json'))).exitCode).toBe(EXIT.done);
     const written = readFileSync(file('proof.json'), 'utf8');

@@ -14,7 +14,6 @@ import {
   usageError,
   type ExitCode,
   type HttpApi,
-  writeOut,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
@@ -27,6 +26,7 @@ import {
 } from '../../verification/verification';
 import { maxEpochAgeOption, subjectToken } from '../../arguments/options';
 import { apiOf } from '../../member-api';
+import { writeOutput } from '../../output/output-file';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 
 type EvidenceEntry = AnswerOf<'list_evidence'>['evidence'][number];
@@ -103,10 +103,21 @@ async function check(api: HttpApi, id: string, options: EvidenceOptions, session
   const proof = Buffer.from(fromBase64Url((await api.call('get_evidence', { id })).proof));
   const across = await acrossEpochs(api, genesis, options.maxEpochAge);
   const verdict = checkEvidence(proof, genesis, across);
-  const { out } = options;
-  if (verdict.holds && out !== undefined)
-    writeOut(out, out.endsWith('.json') ? readableEvidence(proof, genesis, across) : proof);
+  if (verdict.holds) await save(proof, genesis, across, options, session);
   return printEvidenceVerdict({ id, bytes: proof.length, ...verdict }, session);
+}
+
+/** Writes valid evidence to the file of `--out`, if there is one. */
+async function save(
+  proof: Buffer,
+  genesis: Genesis,
+  across: AcrossEpochs,
+  { out }: EvidenceOptions,
+  { output }: Session,
+): Promise<void> {
+  if (out === undefined) return;
+  const bytes = await evidenceBytes(proof, genesis, () => Promise.resolve(across));
+  writeOutput(out, out.endsWith('.json') ? readableEvidence(bytes, genesis, across) : bytes, { output });
 }
 
 async function checkFile(
@@ -120,8 +131,10 @@ async function checkFile(
   const proof = readProof(file);
   const across = { maxEpochAge, ...(epochs === undefined ? {} : { chain: readChain(epochs) }) };
   const genesis = readGenesisFile(options.genesis);
-  const verify = (by: VerificationData): EvidenceVerdict => checkEvidence(proof, genesis, by.across);
+  let used: AcrossEpochs = across;
+  const verify = (by: VerificationData): EvidenceVerdict => checkEvidence(proof, genesis, (used = by.across));
   const verdict = await verifyFetchingMissing(verify, { across }, () => apiOf(options, session), genesis);
+  if (verdict.holds) await save(proof, genesis, used, options, session);
   return printEvidenceVerdict({ bytes: proof.length, ...verdict }, session);
 }
 

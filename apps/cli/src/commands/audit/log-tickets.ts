@@ -7,6 +7,7 @@ import { cellText, CliError, EXIT, type ExitCode, usageError } from '@concordat/
 import { type Command } from 'commander';
 import { dayOrTime } from '../../arguments/time';
 import { type LogTrust } from '../../log/check-log';
+import { supersedesList } from '../../log/earlier-export';
 import { ExportBody } from '../../log/export-body';
 import { parseLog, withExport } from '../../log/open-log';
 import { csvFormat, jsonFormat, type ListFormat, tableFormat } from '../../log/tickets/list-formats';
@@ -84,7 +85,8 @@ function reasonOf(thrown: unknown): string {
 async function listOfLogger({ query, options, session, take }: Listing): Promise<CheckedList> {
   const trust = await trustOf(options, session, session.target.context);
   const logger = loggerOf(options, session);
-  const body = options.export === undefined ? undefined : new ExportBody(options.export);
+  const saving = { output: session.output, supersedes: supersedesList };
+  const body = options.export === undefined ? undefined : new ExportBody(options.export, saving);
   let header = '';
   try {
     const checked = await checkList(

@@ -105,12 +105,38 @@ describe('`concordat audit log export`', () => {
     for (const text of [earlier, `${earlier}{"truncated`]) {
       writeFileSync(file(), text);
       const { exitCode, err } = await log('export', file());
-      expect([exitCode, err]).toEqual([0, expect.stringContaining('another log or swarm')]);
+      expect([exitCode, err]).toEqual([0, expect.stringContaining('is kept as')]);
       expect(readFileSync(/kept as (.+)\.\n/.exec(err)![1]!, 'utf8')).toBe(text);
     }
     logger.append(1);
     expect(await exported()).toEqual(logger.texts);
     expect(readdirSync(folder).filter((name) => name.endsWith('.old'))).toHaveLength(2);
+  });
+
+  it.each([
+    ['an archive that the new export omits', (text: string) => text, ['--without-archive']],
+    ['an entry that the logger has changed since', (text: string) => text.replace(/é(?![^]*é)/, 'e'), []],
+    ['another format', (text: string) => text.replace('concordat.log.v1', 'concordat.log-tickets.v1'), []],
+  ])('keeps an export with %s', async (_, edit, args) => {
+    await exported();
+    const earlier = edit(readFileSync(file(), 'utf8'));
+    writeFileSync(file(), earlier);
+    const { exitCode, err } = await log('export', file(), ...args);
+    expect([exitCode, err]).toEqual([0, expect.stringContaining('is kept as')]);
+    expect(readFileSync(/kept as (.+)\.\n/.exec(err)![1]!, 'utf8')).toBe(earlier);
+  });
+
+  it('keeps every pruned entry of daily exports, in one copy for each turnover of the log', async () => {
+    logger.isArchived = (index) => index % 5 === 0;
+    logger.pageLength = 100;
+    for (let day = 0; day < 24; day++) {
+      expect(await log('export', file())).toMatchObject({ exitCode: 0 });
+      logger.append(1).prune(day + 3);
+    }
+    const names = readdirSync(folder).filter((name) => name.startsWith('log.json'));
+    const texts = names.flatMap((name) => (readLogText(readFileSync(file(name), 'utf8')) as LogFile).entries);
+    expect(logger.texts.slice(2, -1).filter((text, at) => (at + 2) % 5 !== 0 && !texts.includes(text))).toEqual([]);
+    expect(names.length).toBeLessThanOrEqual(1 + 24 / 4);
   });
 
   it('replaces the target of a link with a file that only the owner can read', async () => {

@@ -6,10 +6,10 @@ import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@
 import { CliError, EXIT, primitivesOf, renderFields, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { checkLog, describeLog, FileCheck, refusalFor } from '../../log/check-log';
+import { supersedesLog } from '../../log/earlier-export';
 import { ExportBody } from '../../log/export-body';
 import { fetchLog } from '../../log/fetch-log';
 import { type OpenLog, parseLog, withExport } from '../../log/open-log';
-import { keepOtherExport } from '../../log/other-export';
 import { isTicketList, parsedValues } from '../../log/tickets/ticket-list';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
@@ -73,7 +73,7 @@ interface ExportOptions extends LogOptions {
 async function exportLog(file: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session);
   const { withoutArchive } = options;
-  const body = new ExportBody(file, (earlier, header) => keepOtherExport(earlier, header, session.output));
+  const body = new ExportBody(file, { output: session.output, supersedes: supersedesLog });
   try {
     return printVerdict(await fetchLog(loggerOf(options, session), trust, { withoutArchive, body }), session);
   } finally {

@@ -1,9 +1,10 @@
 import type { SwarmKeyProof } from '@concordat/client/verify';
 import { toBase64Url } from '@concordat/protocol';
-import { CliError, EXIT, fetchChain, readGenesisFile, renderFields, writeOut } from '@concordat/tooling';
+import { CliError, EXIT, fetchChain, readGenesisFile, renderFields } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
+import { writeJsonOutput } from '../../output/output-file';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { checkSwarmKeyOf } from '../../verification/swarm-key-check';
 
@@ -29,16 +30,17 @@ export function registerSwarmKey(program: Command, session: Session): void {
     .addOption(serverOption())
     .action(
       session.action(async (options: SwarmKeyOptions) => {
+        const { output } = session;
         const genesis = readGenesisFile(options.genesis);
         const api = apiOf(options, session);
         const key = await api.call('get_swarm_key');
         const proof = checkSwarmKeyOf(key, genesis, { chain: await fetchChain(api, genesis) });
         if (!proof.holds)
           throw new CliError(EXIT.no, 'SWARM_KEY_REFUSED', `the swarm key is invalid: ${proof.reason}.`);
-        if (options.out !== undefined) writeOut(options.out, `${JSON.stringify(key, undefined, 2)}\n`);
+        if (options.out !== undefined) writeJsonOutput(options.out, key, { output });
         if (options.checkpoint !== undefined)
-          writeOut(options.checkpoint, `${JSON.stringify(await api.call('get_checkpoint'), undefined, 2)}\n`);
-        session.output.result(key, () => describeKey(proof));
+          writeJsonOutput(options.checkpoint, await api.call('get_checkpoint'), { output });
+        output.result(key, () => describeKey(proof));
         return EXIT.done;
       }),
     );

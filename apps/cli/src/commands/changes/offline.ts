@@ -37,13 +37,14 @@ import {
 import { codeFields, printCodeOf } from '../../changes/change-code';
 import {
   readChangeFile,
+  replaceChangeFile,
   swarmOf,
-  writeChangeFile,
   type ChangeFile,
   type UnsignedRequest,
 } from '../../changes/change-file';
 import { appliedText, fullText, summaryOf, timeText } from '../../changes/change-text';
 import { codeOfRollback, reviewCodeOffline } from '../../changes/code-review';
+import { usedFileError } from '../../changes/used-file';
 import { genesisOption } from '../../discovery/parts';
 import { type Session } from '../../session';
 import { operatorKeyFile, readKeyFor } from '../../state/client-key';
@@ -156,7 +157,7 @@ function sign(file: string, options: SignOptions, session: Session): Promise<Exi
       ? signApproval(swarm, request, signer)
       : signWithdrawal(swarm.swarmId, request.id, request.revision, signer);
   const signed = { request, signatures: [...signatures.filter((each) => each.key !== key), { key, signature }] };
-  writeChangeFile(file, swarm, signed);
+  replaceChangeFile(file, swarm, { before: { request, signatures }, after: signed }, session.output);
   return printFile(file, signed, options.genesis, session);
 }
 
@@ -189,7 +190,8 @@ async function submitAll(
 
 function submit(file: string, options: SubmitOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
-  const { request, signatures } = readChangeFile(file, swarmOf(options.genesis));
+  const identity = swarmOf(options.genesis);
+  const { request, signatures } = readChangeFile(file, identity);
   if (signatures.length === 0)
     throw usageError(`${file} has no signature: run \`concordat operator change sign\` first.`);
   return withSwarm(options, session, async (swarm) => {
@@ -204,7 +206,10 @@ function submit(file: string, options: SubmitOptions, session: Session): Promise
       signatures.map((each) => ({ ...request, ...each })),
       options,
       session,
-    );
+    ).catch(async (thrown: unknown) => {
+      if (!(thrown instanceof StateError && thrown.code === 'ALREADY_APPLIED')) throw thrown;
+      throw await usedFileError(swarm, { file, id: idOf(identity, request), change: request.change }, timeoutMs);
+    });
     warnOfQuorum(outcome, session);
     const rest = leftToFree(request.change, outcome);
     if (rest !== undefined)

@@ -30,7 +30,7 @@ export function registerRepairs(app: Command, session: Session): void {
     app
       .command('export')
       .option('--out <file>', 'write to this file instead of standard output')
-      .option('--force', 'replace an existing file'),
+      .option('--force', 'write to an existing file, and replace an earlier export of this application'),
   )
     .description("Export an application's data at one revision, as JSON lines with a checksum.")
     .argument('<name>', NAME)

@@ -10,7 +10,6 @@ import {
   readMemberKey,
   usageError,
   type ExitCode,
-  writeOut,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
@@ -21,6 +20,7 @@ import { exitCodeFor, type VerificationData, verifyFetchingMissing } from '../..
 import { maxEpochAgeOption, proposalIdText } from '../../arguments/options';
 import { timeoutOption } from '../../arguments/renamed-option';
 import { apiOf } from '../../member-api';
+import { writeOutput } from '../../output/output-file';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { KEY_SETTING } from '../../state/client-key';
 import { registerBallotOpen } from './ballot-open';
@@ -175,7 +175,7 @@ async function tally(
   const verdict = checkRecord(record, genesis, { epochs });
   if (!verdict.holds) throw refusedBallot(id, verdict.reason);
   if (verdict.ballot !== id) throw refusedBallot(id, `the member returned ballot ${verdict.ballot} instead`);
-  if (out !== undefined) writeOut(out, `${record}\n`);
+  if (out !== undefined) writeOutput(out, `${record}\n`, { output: session.output });
   session.output.result(verdict, () => describeResult(verdict));
   return EXIT.done;
 }

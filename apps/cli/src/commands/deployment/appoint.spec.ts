@@ -55,7 +55,7 @@ describe('`concordat guard appoint` (an operator authorizes a monitoring service
     [['--until', 'soon'], 'must be a date'],
     [['--public-key', 'AAAA'], 'pass exactly one of --public-key and --key-file'],
     [['--role', 'king'], 'security-monitor, memory-logger, orchestrator'],
-    [['--out', '/no/such/folder/x'], 'cannot be written to /no/such/folder/x (ENOENT)'],
+    [['--out', '/no/such/folder/x'], '/no/such/folder/x cannot be written (ENOENT)'],
   ])('rejects the invalid options %j with a usage error', async (args, says) => {
     const { exitCode, err } = await appoint(...args);
     expect(exitCode).toBe(EXIT.usage);

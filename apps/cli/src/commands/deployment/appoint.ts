@@ -1,21 +1,13 @@
-import { writeFileSync } from 'node:fs';
-import { GUARD_ROLES, type GuardRole, type SignedAppointment } from '@concordat/guards';
+import { GUARD_ROLES, type GuardRole } from '@concordat/guards';
 import { appointmentText, appointWith } from '@concordat/local-swarm';
 import { equalBytes, toBase64Url } from '@concordat/protocol';
-import {
-  EXIT,
-  fileStep,
-  readGenesisFile,
-  readMemberKey,
-  renderFields,
-  usageError,
-  type ExitCode,
-} from '@concordat/tooling';
+import { EXIT, readGenesisFile, readMemberKey, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
 import { publicKeyArgument, subjectToken } from '../../arguments/options';
 import { needsSeveralOperators } from '../../guards/current-table';
 import { checkUntil, untilOption } from '../../guards/until-option';
+import { writeOutput } from '../../output/output-file';
 import { type Session } from '../../session';
 import { operatorKeyFile } from '../../state/client-key';
 
@@ -62,7 +54,7 @@ function signFile(out: string, options: AppointOptions, session: Session): ExitC
       `${keyFile} is not the key of an operator in the genesis ${options.genesis}. An operator that was added later must omit --out.`,
     );
   const appointee = { nodeId, role, publicKey: keyOf(options), until };
-  write(out, appointWith(operator, genesis, appointee));
+  writeOutput(out, appointmentText(appointWith(operator, genesis, appointee)), { output: session.output });
   const end = new Date(until).toISOString();
   session.output.result({ file: out, node_id: nodeId, role, until: end }, () =>
     renderFields([
@@ -78,8 +70,4 @@ function keyOf({ publicKey, keyFile }: AppointOptions): Uint8Array {
   if (publicKey !== undefined && keyFile === undefined) return publicKey;
   if (keyFile !== undefined && publicKey === undefined) return readMemberKey(keyFile).publicKey;
   throw usageError('pass exactly one of --public-key and --key-file.');
-}
-
-function write(file: string, appointment: SignedAppointment): void {
-  fileStep(`the appointment cannot be written to ${file}`, () => writeFileSync(file, appointmentText(appointment)));
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { weightsByReputation } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { GUARD_ROLES } from '@concordat/guards';
@@ -114,6 +115,8 @@ export function registerGenesis(program: Command, session: Session): void {
 
 function makeGenesis(options: GenesisOptions, session: Session): ExitCode {
   const { out, operator, guard: guards, scheme } = options;
+  // A refusal after the keys are generated would leave keys that belong to no swarm.
+  if (out !== undefined && existsSync(out)) throw usageError(`${out} already exists; a genesis is never overwritten.`);
   const keyFiles = operatorFilesOf(options);
   const operatorThreshold = foundingThreshold(options, operator.length + keyFiles.length);
   const settings = settingsOf(options, countOf(options), options.f);

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { GUARDS, type GuardName } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
 import { brokerConfig, Files, updatePermissions, type BrokerRole, type Identity } from '@concordat/provisioning';
@@ -6,6 +6,7 @@ import { EXIT, readGenesisFile, readText, renderFields, usageError, type ExitCod
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { hostName, names, subjectToken } from '../../arguments/options';
+import { writeOutput } from '../../output/output-file';
 import { type Session } from '../../session';
 
 const CONFIG_BYTES_MAX = 64 * 1024 * 1024;
@@ -108,16 +109,17 @@ function generate(options: NatsConfigOptions): Generated {
   return { text, server, users: identities.map(({ name }) => name) };
 }
 
+const readConfig = (file: string): string => readText(file, 'configuration', CONFIG_BYTES_MAX);
+
 function write(options: NatsConfigOptions, session: Session): ExitCode {
   const { update, out } = options;
+  const source = update === undefined ? undefined : readConfig(update);
   const {
     text,
     server,
     users,
     removed = [],
-  }: Generated = update === undefined
-    ? generate(options)
-    : updatePermissions(readText(update, 'configuration', CONFIG_BYTES_MAX));
+  }: Generated = source === undefined ? generate(options) : updatePermissions(source);
   if (users.length === 0) session.output.warning('the configuration has no generated user, so it is unchanged.');
   if (removed.length > 0)
     session.output.warning(
@@ -127,9 +129,9 @@ function write(options: NatsConfigOptions, session: Session): ExitCode {
     session.surroundings.out(text);
     return EXIT.done;
   }
-  // The server may run as another user, and must still be able to read the file.
-  const earlier = statSync(out, { throwIfNoEntry: false });
-  new Files(process.geteuid?.() === 0 ? earlier : undefined).write(out, text, earlier && earlier.mode & 0o777);
+  new Files().folder(dirname(out));
+  const supersedes = (earlier: string): boolean => source !== undefined && readConfig(earlier) === source;
+  writeOutput(out, text, { output: session.output, supersedes, mode: 0o600 });
   session.output.result({ file: out, server, identities: users }, () =>
     renderFields([
       ['configuration', out],

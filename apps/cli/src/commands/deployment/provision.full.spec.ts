@@ -209,6 +209,18 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
       expect(new X509Certificate(after[`${server}/tls.pem`]!).verify(publicKey)).toBe(true);
   });
 
+  it.each([
+    [['--new-authority'], EXIT.no, 'was not replaced'],
+    [['--f', '1'], EXIT.usage, 'created with --f 0, not 1'],
+    [['--scheme', 'rsa-pss-2048'], EXIT.usage, 'created with --scheme ed25519'],
+  ])('fails if %j asks for something that a finished directory lacks', async (args, exitCode, text) => {
+    await provision('finished');
+    expect(await provision('finished', ...args)).toMatchObject({
+      exitCode,
+      err: expect.stringContaining(text) as string,
+    });
+  });
+
   it("completes an interrupted run and keeps the key already generated, even if the key's directory contains a lost+found directory", async () => {
     const folder = join(temporary.path, 'half');
     await provision('half');

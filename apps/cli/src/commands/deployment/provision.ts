@@ -2,15 +2,19 @@ import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
 import { provision, type ProvisionOptions } from '@concordat/provisioning';
-import { commandLine, CONTEXT_FILE, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
+import { CliError, commandLine, CONTEXT_FILE, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { hostName, integer, names, natsUrl, subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
 import { warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { RenamedOption } from '../../arguments/renamed-option';
 import { foundingOptions } from '../../arguments/founding-options';
+import { warnOfOtherStop } from '../../arguments/snapshot-options';
+
+type Options = ProvisionOptions & { readonly stoppedAt?: number };
 
 const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
+const REPLACED = 'replaced: give every process and client its new files, and restart it';
 
 /**
  * Registers `concordat setup provision`, which generates all identities of a swarm. Each identity gets a directory to
@@ -62,11 +66,22 @@ export function registerProvision(program: Command, session: Session): void {
       '--new-authority',
       "replace the certificate authority and all TLS certificates if the authority's key is missing or different",
     )
-    .action(session.action((options: ProvisionOptions) => run(options, session)));
+    .action(
+      session.action(({ scheme, ...options }: Options, command: Command) =>
+        run(command.getOptionValueSource('scheme') === 'default' ? options : { ...options, scheme }, session),
+      ),
+    );
 }
 
-async function run(options: ProvisionOptions, session: Session): Promise<ExitCode> {
+async function run(options: Options, session: Session): Promise<ExitCode> {
   const { genesis, identities, written, isAuthorityReplaced } = await provision(options);
+  if (options.newAuthority === true && written.length === 0)
+    throw new CliError(
+      EXIT.no,
+      'UNCHANGED',
+      `the certificate authority was not replaced, because its key is still in ${join(options.out, 'authority')}: to replace it, move that directory away, and repeat this command.`,
+    );
+  warnOfOtherStop(options, genesis, session.output);
   if (options.operators !== undefined) warnOfThresholdOne(session.output, options, genesis.table);
   const id = swarmId(nativeHash, genesis);
   const context = join(options.out, 'operator', CONTEXT_FILE);
@@ -85,10 +100,7 @@ async function run(options: ProvisionOptions, session: Session): Promise<ExitCod
       ['in', options.out],
       ['swarm', `${genesis.swarm} (${id})`],
       ['written', written.length === 0 ? 'nothing: all files already exist' : `${written.length} files`],
-      [
-        'authority',
-        isAuthorityReplaced ? 'replaced: give every process and client its new files, and restart it' : undefined,
-      ],
+      ['authority', isAuthorityReplaced ? REPLACED : options.newAuthority === true ? 'not replaced' : undefined],
       ['to use it', commandLine('context', 'add', genesis.swarm, '--from', context, '--use')],
     ]),
   );

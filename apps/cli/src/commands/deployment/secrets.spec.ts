@@ -89,7 +89,8 @@ describe('`concordat setup secrets` (credentials as Kubernetes Secrets)', () => 
   it('`create` changes nothing if all Secrets already exist, even if they contain other keys than the local files', async () => {
     await create('ids');
     const before = new Map(cluster.kept);
-    expect((await create('other')).exitCode).toBe(EXIT.done);
+    const { exitCode, err } = await create('other');
+    expect([exitCode, err]).toEqual([EXIT.done, expect.stringContaining('keep their other content')]);
     expect(cluster.kept).toEqual(before);
   });
 

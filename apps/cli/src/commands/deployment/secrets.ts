@@ -60,8 +60,9 @@ export function registerSecrets(program: Command, session: Session): void {
     .requiredOption('--out <dir>', 'directory to write the identities to')
     .action(
       session.action((file: string, { out }: { readonly out: string }) => {
-        const identities = restoreIdentities(readText(file, 'list of Secrets', LIST_BYTES_MAX), out);
-        session.output.result({ out, identities }, () => `${out}: ${identities.join(', ')}`);
+        const { identities, written } = restoreIdentities(readText(file, 'list of Secrets', LIST_BYTES_MAX), out);
+        const note = written === 0 ? '\nNothing changed: all files already exist.' : '';
+        session.output.result({ out, identities }, () => `${out}: ${identities.join(', ')}${note}`);
         return EXIT.done;
       }),
     );
@@ -93,7 +94,12 @@ async function create(options: CreateOptions, session: Session): Promise<ExitCod
     ...(serviceAccount === undefined ? {} : { account: serviceAccount }),
   });
   const secrets = identitySecrets(from, prefix, only);
-  const created = await storeSecrets(store, secrets);
+  const { created, different } = await storeSecrets(store, secrets);
+  // The chart's job generates new identities in every upgrade, so this is no failure.
+  if (different.length > 0)
+    session.output.warning(
+      `nothing was stored from ${from}: ${different.join(', ')} exist, and keep their other content.`,
+    );
   session.output.result({ created, secrets: secrets.length }, () =>
     created.length === 0 ? 'all Secrets that the pods need already exist' : `created ${created.join(', ')}`,
   );

@@ -80,6 +80,10 @@ function up({ data, ...options }: UpOptions, session: Session, system?: Supervis
     onStarting: () => rememberSwarm(folder, env),
     onReady: (ready) => {
       if (ready.state.created) warnOfThresholdOne(output, options, ready.state.genesis.table);
+      else if (options.fromSnapshot !== undefined)
+        output.warning(
+          `nothing was restored: ${folder} already contains the successor, which continues with its own data. To start from ${options.fromSnapshot} again, stop the swarm, and move that directory away.`,
+        );
       output.result(readyValue(ready), () => describeReady(ready));
     },
   };

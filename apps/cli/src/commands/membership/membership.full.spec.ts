@@ -364,7 +364,7 @@ describe("the CLI's membership commands", () => {
     ['keeps the chain of another swarm', otherChain, 'chain.json', [otherChain]],
     ['keeps the chain of another swarm behind a link', otherChain, 'link.json', [otherChain]],
     ['replaces an empty file', '', 'chain.json', []],
-    ['replaces other JSON', 'null', 'chain.json', []],
+    ['keeps other JSON', 'null', 'chain.json', ['null']],
   ])('`epochs --out` %s, and replaces its own chain', async (_, earlier, name, kept) => {
     const folder = mkdtempSync(file('chains-'));
     const read = (each: string) => readFileSync(join(folder, each), 'utf8');
@@ -374,7 +374,18 @@ describe("the CLI's membership commands", () => {
     expect(await ask('epochs', '--out', join(folder, name))).toMatchObject({ exitCode: EXIT.done, err: '' });
     const old = readdirSync(folder).filter((each) => each.endsWith('.old'));
     expect(old.map(read)).toEqual(kept);
-    expect(first.err.match(/chain\.json\.\w+\.old/g) ?? []).toEqual(old);
+    expect(first.err.match(/chain\.json\.[\w-]+\.old/g) ?? []).toEqual(old);
     expect(JSON.parse(read('chain.json'))).toMatchObject({ changes: [{ table: { epoch: 1 } }] });
+  });
+
+  it.each([
+    ['replaces a shorter', 0, false],
+    ['keeps a longer', 2, true],
+  ])('`epochs --out` %s chain of the same swarm', async (_, length, isKept) => {
+    const out = join(mkdtempSync(file('chains-')), 'chain.json');
+    await ask('epochs', '--out', out);
+    const chain = JSON.parse(readFileSync(out, 'utf8')) as { readonly changes: readonly unknown[] };
+    writeFileSync(out, JSON.stringify({ ...chain, changes: Array.from({ length }, () => chain.changes[0]) }));
+    expect((await ask('epochs', '--out', out)).err.includes('is kept as')).toBe(isKept);
   });
 });

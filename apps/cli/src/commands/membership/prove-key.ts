@@ -1,9 +1,7 @@
-import { existsSync, writeFileSync } from 'node:fs';
 import { tableChangeRefusal } from '@concordat/protocol';
 import {
   cellText,
   EXIT,
-  messageOf,
   proveMemberKey,
   readGenesisFile,
   readJson,
@@ -14,6 +12,7 @@ import { type Command } from 'commander';
 import { NODE_ID_OPTION } from '../../arguments/member-options';
 import { swarmOf } from '../../changes/change-file';
 import { genesisOption } from '../../discovery/parts';
+import { createJsonOutput } from '../../output/output-file';
 import { type Session } from '../../session';
 import { readKeyFor } from '../../state/client-key';
 
@@ -54,15 +53,7 @@ export function registerProveKey(program: Command, session: Session): void {
       session.action(({ key, nodeId, genesis: genesisFile, out }: ProveOptions) => {
         const genesis = readGenesisFile(genesisFile);
         const proof = proveMemberKey(genesis, nodeId, readKeyFor(key, genesis.table.signatureScheme));
-        if (existsSync(out)) throw usageError(`${out} already exists: choose another file for --out.`);
-        try {
-          writeFileSync(
-            out,
-            `${JSON.stringify({ format: FORMAT, swarm_id: swarmOf(genesisFile).swarmId, ...proof }, null, 2)}\n`,
-          );
-        } catch (thrown) {
-          throw usageError(`cannot write ${out}: ${messageOf(thrown)}.`, { cause: thrown });
-        }
+        createJsonOutput(out, { format: FORMAT, swarm_id: swarmOf(genesisFile).swarmId, ...proof });
         session.output.result(
           { file: out, ...proof },
           () => `Wrote ${out}. It contains no secret: send it to the operators.`,

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { type CertifiedState, signSuccession, type Succession } from '@concordat/client';
 import {
   type EpochChainJson,
@@ -27,16 +28,15 @@ import {
   readJson,
   readMemberKey,
   readText,
-  replaceFile,
   usageError,
   type ExitCode,
-  writing,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { pinOf, pinOption } from '../../arguments/epoch-pin';
 import { maxEpochAgeOption } from '../../arguments/options';
 import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
+import { writeJsonOutput } from '../../output/output-file';
 import { serverOption, type Session } from '../../session';
 import { checkNotInFuture } from '../../snapshot/found-successor';
 import { onSnapshot, trustIn } from '../../snapshot/snapshot-check';
@@ -85,7 +85,8 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
   const primitives = primitivesOf(genesis);
   const snapshot = snapshotFor(successor, genesis, options);
   const chains = [...(await knownChains(genesis, options, session)), ...(snapshot ? [snapshot.chain] : [])];
-  let draft = draftIn(out);
+  const begun = draftIn(out);
+  let draft = begun;
   if (draft === undefined) {
     const { chain, certified } = snapshot ?? (await fromMember(genesis, options, session));
     const longest = chains.reduce((best, each) => (each.changes.length > best.changes.length ? each : best), chain);
@@ -101,7 +102,8 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
   if (snapshot !== undefined) checkLastEpoch(snapshot, draft.epochs);
   const signed = sign(draft, before, { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) });
   const status = examineSuccession(signed, genesis, primitives, { maxEpochAge });
-  writing(out, () => replaceFile(out, `${JSON.stringify(signed, undefined, 2)}\n`, { mode: 0o644 }));
+  const supersedes = (earlier: string): boolean => isDeepStrictEqual(draftIn(earlier), begun);
+  writeJsonOutput(out, signed, { output: session.output, supersedes, mode: 0o644 });
   return printStatus(status, out, session);
 }
 

@@ -39,10 +39,9 @@ export function registerUpgrade(program: Command, session: Session): void {
           'OUTDATED',
           `${node} supports only protocol ${protocol}, but the swarm has recorded protocol ${recorded} for it.`,
         );
-      session.output.result(
-        { node_id: node, protocol },
-        () => `The swarm has recorded that ${node} supports protocol ${protocol}.`,
-      );
+      const known = `swarm has recorded that ${node} supports protocol ${protocol}`;
+      if (options.out !== undefined) throw new CliError(EXIT.no, 'UNCHANGED', `the ${known}, so no file was written.`);
+      session.output.result({ node_id: node, protocol }, () => `The ${known}. Nothing changed.`);
       return EXIT.done;
     }),
   );

@@ -28,6 +28,7 @@ export interface Report extends ClientResult {
   /** The client's full name, if the command line may have its id. */
   readonly client?: string;
   readonly key?: string;
+  readonly changed?: boolean;
 }
 
 /** Splits `party/name`. The party is optional. */

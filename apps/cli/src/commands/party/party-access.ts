@@ -32,6 +32,7 @@ export function registerAccess(party: Command, session: Session): void {
       return printParty(
         changed,
         output,
+        ...(changed.files.written.length === 0 ? ['Nothing changed.'] : []),
         "Your context is up to date. Update a client's with `concordat client refresh`.",
       );
     });

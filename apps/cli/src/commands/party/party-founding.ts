@@ -103,11 +103,13 @@ async function found(
   { output }: Session,
 ): Promise<ExitCode> {
   const { table, predecessor } = await foundParty(folder, files.map(readPublicFile), options);
+  const isRepeated = !folder.files.written.includes(folder.path('genesis.json'));
   const warning = warningOf(table);
   if (warning !== undefined) output.event({ event: 'warning', message: warning }, `warning: ${warning}.`);
   return printParty(
     folder,
     output,
+    ...(isRepeated ? ['This party has already founded this swarm, so its genesis and data are unchanged.'] : []),
     `A change needs ${operatorThresholdOf(table)} of ${table.operators.length} operators.`,
     ...(supports(table, 'admittedClients') && predecessor === undefined
       ? ['The parties share three quarters of the state, and keys that no party admits get one quarter.']

@@ -37,7 +37,7 @@ interface ReplaceOptions extends SponsorOptions {
 export function registerReplaceKey(parent: Command, session: Session): void {
   operatorKeyOption(sponsorOptions(parent.command('replace-key')))
     .description(
-      "Write a new key and directory for a client, and approve the change that gives it the client's rights, tickets and data. That change revokes the old key, and admits a revoked client again. Exits with 6 until enough operators have run `concordat operator change approve`. A repeated command keeps the new key.",
+      "Write a new key and directory for a client, and approve the change that gives it the client's rights, tickets and data. That change revokes the old key, and admits a revoked client again. Exits with 6 until enough operators have run `concordat operator change approve`. A repeated command keeps the new key, and exits with 1 if the client already has it.",
     )
     .argument(
       '<name>',
@@ -152,9 +152,27 @@ async function replaceKey(named: NamedClient, given: ReplaceOptions, output: Out
   if (expired !== undefined) output.warning(`${expired}.`);
   const request = prepareReplacement(sponsor, before, options);
   const isRepeated = before.state === 'admitted' && before.key === request.key;
-  if (isRepeated) output.warning(`${name} already has the key of ${out}: to replace that key, pass another --out.`);
   const client = isRepeated ? before : await propose(named, before, request, options);
   await finishReplacement(sponsor, client, out);
-  const lines = [`${name} has the new key ${client.key}.`, `Now ${handOver(sponsor, client, out, options)}`];
-  return { client: name, id: client.id, key: client.key, context: join(out, CONTEXT_FILE), lines };
+  // The directory may be left from an earlier replacement, and the user may want to replace its key because it leaked.
+  if (isRepeated && (options.request === undefined || options.changeFile !== undefined))
+    throw new CliError(
+      EXIT.no,
+      'ALREADY_APPLIED',
+      `no key was replaced, because ${name} already has the key of ${out}. To replace that key, pass another --out${options.request === undefined ? '' : ' and a new --request'}. If the client does not use it yet, ${handOver(sponsor, client, out, options)}`,
+    );
+  const lines = [
+    isRepeated
+      ? `No key was replaced: ${name} already has the requested key ${client.key}.`
+      : `${name} has the new key ${client.key}.`,
+    `Now ${handOver(sponsor, client, out, options)}`,
+  ];
+  return {
+    client: name,
+    id: client.id,
+    key: client.key,
+    changed: !isRepeated,
+    context: join(out, CONTEXT_FILE),
+    lines,
+  };
 }

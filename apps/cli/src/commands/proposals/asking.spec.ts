@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import fs, { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '@concordat/tooling';
 import { FakeServer, temporaryFolder, type FakeAnswer, type Routes } from '@concordat/tooling/testing';
@@ -214,11 +214,21 @@ describe('proposal and status commands', () => {
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(decided.certificate, null, 2)}\n`);
   });
 
-  it('`proposal submit --cert` reports the decision even when the file cannot be written', async () => {
-    proposeAnswer = { body: decided };
+  it('`proposal submit --cert` proposes nothing if the file cannot be written', async () => {
     const { exitCode, err } = await ask('propose', 'x', '--cert', join(folder.path, 'missing', 'c.json'));
+    expect([exitCode, err, server.requests]).toEqual([EXIT.usage, expect.stringContaining('ENOENT'), []]);
+  });
+
+  it('`proposal submit --cert` prints the certificate if the disk is full after the decision', async () => {
+    proposeAnswer = { body: decided };
+    const full = jest.spyOn(fs, 'fsyncSync').mockImplementation(() => {
+      throw Object.assign(new Error('full'), { code: 'ENOSPC' });
+    });
+    const { exitCode, err } = await ask('propose', 'x', '--cert', join(folder.path, 'full.json'));
+    full.mockRestore();
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('node-1:0:7 is decided, but its certificate cannot be written');
+    expect(err).toContain(JSON.stringify(decided.certificate));
   });
 
   it('`proposal submit --cert` exits with code 1 and writes no file when the proposal is not decided', async () => {

@@ -34,7 +34,7 @@ export function registerGet(program: Command, session: Session): void {
         const state = isCompact
           ? { ...found, certificate: await api.call('get_compact_certificate', { proposal_id: id }) }
           : found;
-        if (options.cert !== undefined) writeCertificate(options.cert, state);
+        if (options.cert !== undefined) writeCertificate(options.cert, state, session.output);
         session.output.result(state, () => describeProposal(state, options.cert));
         return state.status === 'decided' ? EXIT.done : EXIT.no;
       }),

@@ -1,5 +1,6 @@
-import { writeFileSync } from 'node:fs';
-import { CliError, EXIT, renderFields, systemCode, type ProposalState } from '@concordat/tooling';
+import { CliError, EXIT, inSignedOrder, messageOf, renderFields, type ProposalState } from '@concordat/tooling';
+import { type Output } from '../../output/output';
+import { writeJsonOutput } from '../../output/output-file';
 
 /**
  * Formats a proposal's state. The certificate is not printed; `certificateFile` is the file to which it was written, if
@@ -27,19 +28,19 @@ export function describeProposal(state: ProposalState, certificateFile?: string)
 
 /**
  * Writes a decided proposal's certificate to a file. Does nothing if the proposal is not decided. Throws a CliError if
- * the certificate is missing or cannot be written.
+ * the certificate is missing or cannot be written. In the second case, the error contains the certificate.
  */
-export function writeCertificate(file: string, state: ProposalState): void {
+export function writeCertificate(file: string, state: ProposalState, output: Output): void {
   if (state.status !== 'decided') return;
   const { proposal_id: id, certificate } = state;
   if (certificate === undefined) {
     throw new CliError(EXIT.no, 'NO_CERTIFICATE', `${id} is decided, but the response contains no certificate.`);
   }
   try {
-    writeFileSync(file, `${JSON.stringify(certificate, undefined, 2)}\n`);
+    writeJsonOutput(file, certificate, { output });
   } catch (thrown) {
-    const reason = systemCode(thrown) ?? 'unknown error';
-    const message = `${id} is decided, but its certificate cannot be written to ${file} (${reason}).`;
-    throw new CliError(EXIT.usage, 'CANNOT_WRITE', message, { cause: thrown });
+    const message = `${id} is decided, but its certificate cannot be written: ${messageOf(thrown)} The certificate follows.`;
+    const details = { fields: { proposal_id: id, certificate }, lines: [inSignedOrder(JSON.stringify(certificate))] };
+    throw new CliError(EXIT.usage, 'CANNOT_WRITE', message, { cause: thrown, details });
   }
 }

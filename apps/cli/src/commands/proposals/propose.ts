@@ -6,6 +6,7 @@ import { jsonOrText, subjectToken } from '../../arguments/options';
 import { timeoutOption } from '../../arguments/renamed-option';
 import { NoMemberError } from '../../contexts/member-failover';
 import { apiOf } from '../../member-api';
+import { checkOutput } from '../../output/output-file';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { describeProposal, writeCertificate } from './proposal-text';
 
@@ -62,6 +63,7 @@ const proposalOptions = (command: Command): Command =>
     .addOption(serverOption());
 
 async function propose(value: string, options: ProposeOptions, session: Session): Promise<ExitCode> {
+  if (options.cert !== undefined) checkOutput(options.cert);
   try {
     return await proposeThroughMember(value, options, session);
   } catch (thrown) {
@@ -74,7 +76,7 @@ async function propose(value: string, options: ProposeOptions, session: Session)
     const { proposeSigned } = await import('./signed-proposal');
     const wait = options.wait === true || cert !== undefined;
     const state = await proposeSigned(jsonOrText(value), { ...terms, wait }, context, session);
-    if (cert !== undefined) writeCertificate(cert, state);
+    if (cert !== undefined) writeCertificate(cert, state, session.output);
     session.output.result(state, () => describeProposal(state, cert));
     return EXIT.done;
   }
@@ -110,7 +112,7 @@ async function proposeThroughMember(value: string, options: ProposeOptions, sess
   // unanimous approval some seconds after its timeout, and later still in larger swarms.
   const timeoutMs = (options.timeoutMs ?? TIMEOUT_MS.max) + ANSWER_MS;
   const state = await api.decide(body, { timeoutMs }).finally(() => progress.stop());
-  if (options.cert !== undefined) writeCertificate(options.cert, state);
+  if (options.cert !== undefined) writeCertificate(options.cert, state, session.output);
   session.output.result(state, () => describeProposal(state, options.cert));
   return state.status === 'decided' ? EXIT.done : EXIT.no;
 }

@@ -1,7 +1,8 @@
 import { type Change, type Entry } from '@concordat/shared-state';
-import { cellText, EXIT, usageError, withoutControls, type ExitCode, writeOut } from '@concordat/tooling';
+import { cellText, EXIT, usageError, withoutControls, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
+import { writeJsonOutput } from '../../output/output-file';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { check, count } from '../../state/user-input';
@@ -85,7 +86,7 @@ async function get(key: string, options: GetOptions, session: Session): Promise<
     const least = atLeast ?? (await state.get(key, { timeoutMs })).revision;
     return state.get(key, { read: 'proven', atLeast: least, timeoutMs });
   });
-  if (file !== undefined) writeOut(file, `${JSON.stringify(proof, undefined, 2)}\n`);
+  if (file !== undefined) writeJsonOutput(file, proof, { output });
   if (output.json) output.result({ revision, entry }, String);
   else if (entry === null) surroundings.err(`concordat: the key "${key}" does not exist at revision ${revision}.\n`);
   else surroundings.out(surroundings.outIsTerminal === true ? forTerminal(entry.value) : entry.value);

@@ -1,10 +1,13 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type Ticket, type TicketFilter } from '@concordat/client';
 import { linksText, voteLinks } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
 import { costWarning } from '@concordat/shared-state/warnings';
-import { EXIT, renderTable, shortened, withArguments, withEqual, type ExitCode, writeOut } from '@concordat/tooling';
+import { EXIT, renderTable, shortened, withArguments, withEqual, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
+import { writeOutput } from '../../output/output-file';
+import { supersedesJson } from '../../output/supersedes-json';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { checkInput, ticketArgument } from '../../ticket/user-input';
@@ -144,7 +147,8 @@ async function receipt(id: number, options: ReceiptOptions, session: Session): P
   if (file === undefined) session.output.result(signed, () => text);
   else {
     const { state } = signed.ticket;
-    writeOut(file, `${text}\n`);
+    const supersedes = supersedesJson(signed, ({ ticket }) => isDeepStrictEqual(ticket, signed.ticket));
+    writeOutput(file, `${text}\n`, { output: session.output, supersedes });
     session.output.result({ file, ticket: id, state }, () => `${file} shows that ticket ${id} ${statePhrase(state)}`);
   }
   return EXIT.done;

@@ -87,7 +87,10 @@ function entriesOf(folder: string) {
  * Restores identity directories from the output of `kubectl get secret -o json`, and returns the identities' names.
  * Never overwrites a file. Throws a CliError if the input is invalid or an existing file has different content.
  */
-export function restoreIdentities(text: string, out: string): readonly string[] {
+export function restoreIdentities(
+  text: string,
+  out: string,
+): { readonly identities: readonly string[]; readonly written: number } {
   const identities = secretsIn(text).map(({ metadata, data }) => {
     const identity = metadata.labels[IDENTITY_LABEL] ?? '';
     const invalidName = Object.keys(data).find((file) => !FILE_NAME.test(file));
@@ -97,12 +100,13 @@ export function restoreIdentities(text: string, out: string): readonly string[] 
       );
     return { identity, data };
   });
+  let written = 0;
   for (const { identity, data } of identities) {
     mkdirSync(join(out, identity), { recursive: true, mode: 0o700 });
     for (const [file, content] of Object.entries(data))
-      writeOnce(join(out, identity, file), Buffer.from(content, 'base64'));
+      if (writeOnce(join(out, identity, file), Buffer.from(content, 'base64'))) written++;
   }
-  return identities.map(({ identity }) => identity);
+  return { identities: identities.map(({ identity }) => identity), written };
 }
 
 function secretsIn(text: string): z.infer<typeof listShape>['items'] {
@@ -118,7 +122,9 @@ function secretsIn(text: string): z.infer<typeof listShape>['items'] {
   return data.items;
 }
 
-function writeOnce(path: string, bytes: Buffer): void {
-  if (!makeFile(path, bytes) && !readFileSync(path).equals(bytes))
-    throw usageError(`${path} already exists with different content: choose another --out.`);
+/** Returns false if the file already has this content. */
+function writeOnce(path: string, bytes: Buffer): boolean {
+  if (makeFile(path, bytes)) return true;
+  if (readFileSync(path).equals(bytes)) return false;
+  throw usageError(`${path} already exists with different content: choose another --out.`);
 }

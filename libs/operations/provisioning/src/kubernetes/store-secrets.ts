@@ -4,7 +4,7 @@ import { type IdentitySecret, isOffline } from './identity-secrets';
 import { type SecretStore } from './secret-store';
 
 /**
- * Creates the missing Secrets and returns their names. Never changes an existing Secret.
+ * Creates the missing Secrets. Returns their names, and those of the Secrets that keep other content. Never changes an existing Secret.
  *
  * If all Secrets that pods need exist, they are kept even if their content differs from `secrets`. If only some exist,
  * for example after an interrupted run, their content must match `secrets`; otherwise rejects with a CliError.
@@ -12,7 +12,7 @@ import { type SecretStore } from './secret-store';
 export async function storeSecrets(
   store: Pick<SecretStore, 'read' | 'create'>,
   secrets: readonly IdentitySecret[],
-): Promise<readonly string[]> {
+): Promise<Readonly<Record<'created' | 'different', readonly string[]>>> {
   const found = new Map<string, IdentitySecret['data']>();
   for (const { metadata } of secrets) {
     const data = await store.read(metadata.name);
@@ -23,15 +23,16 @@ export async function storeSecrets(
   );
   const missing = secrets.filter(({ metadata }) => !found.has(metadata.name));
   const needed = missing.filter((secret) => !isOffline(secret));
-  if (others.length > 0 && needed.length === 0) return [];
+  if (others.length > 0 && needed.length === 0) return { created: [], different: others.map(nameOf) };
   if (others.length > 0) throw mixed(others, needed);
   // The offline keys come first, so that an interrupted run is never taken for a swarm whose keys were moved out.
   for (const secret of [...missing.filter(isOffline), ...needed])
     if (!(await store.create(secret))) throw mixed([secret], []);
-  return missing.map(({ metadata }) => metadata.name);
+  return { created: missing.map(nameOf), different: [] };
 }
 
-const namesOf = (secrets: readonly IdentitySecret[]): string => secrets.map(({ metadata }) => metadata.name).join(', ');
+const nameOf = ({ metadata }: IdentitySecret): string => metadata.name;
+const namesOf = (secrets: readonly IdentitySecret[]): string => secrets.map(nameOf).join(', ');
 
 function mixed(others: readonly IdentitySecret[], missing: readonly IdentitySecret[]): CliError {
   const lacking = missing.length === 0 ? '' : `, and others are missing (${namesOf(missing)})`;

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { certifiedState, epochChainToJson } from '@concordat/client/internal';
 import { type Ledger } from '@concordat/consensus';
 import { createClientSigner, createSigner, nativeHash as hash, signatureSuite } from '@concordat/crypto';
@@ -30,7 +31,7 @@ import {
 import { encodeDecision } from '@concordat/records';
 import { encodeStateRequest, type StateOperation } from '@concordat/shared-state';
 import { emptyLedger, encodeInitialState, genesisLedger } from '../ledgers';
-import { SnapshotWriter } from '../snapshot-file';
+import { snapshotHead, snapshotRecords } from '../snapshot-file';
 import { type Snapshot } from '../snapshot-verifier';
 import { initialStateFor, predecessorOf } from '../successor';
 
@@ -50,11 +51,7 @@ interface Base {
 
 /** Writes a snapshot file, and returns its path. */
 export function writeSnapshot(file: string, { header, records }: SnapshotParts): string {
-  const writer = new SnapshotWriter(file);
-  writer.begin(header);
-  writer.append(records);
-  writer.commit();
-  writer.close();
+  writeFileSync(file, Buffer.concat([snapshotHead(header), snapshotRecords(records)]));
   return file;
 }
 
