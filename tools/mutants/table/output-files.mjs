@@ -8,7 +8,7 @@ export const OUTPUT_FILES = [
     name: 'output-deletes-any-file',
     section: '20.13',
     rule: 'An earlier file is deleted only if it is empty, identical or superseded.',
-    patches: [patch('cli/output/earlier-file', 'if (isUnnecessary(earlier, replacement)) return', 'return')],
+    patches: [patch('cli/output/earlier-file', 'isUnnecessary(earlier, replacement)', 'true')],
     killers: [test(OUTPUT, 'loses nothing when it replaces another file')],
   },
   {

@@ -104,10 +104,12 @@ export function claim(draft: string, target: string): string | undefined {
 }
 
 function keepOrDelete(earlier: string, replacement: Replacement): void {
-  if (isUnnecessary(earlier, replacement)) return rmSync(earlier);
-  const kept = keptName(replacement.target, earlier);
-  renameFile(earlier, kept);
-  replacement.onKept(kept);
+  if (isUnnecessary(earlier, replacement)) rmSync(earlier);
+  else {
+    const kept = keptName(replacement.target, earlier);
+    renameFile(earlier, kept);
+    replacement.onKept(kept);
+  }
 }
 
 /**
@@ -127,7 +129,8 @@ export function replaceByRename(replacement: Replacement): void {
   } catch (thrown) {
     for (const earlier of moved) onKept(earlier);
     if (draft !== undefined || !mayWriteInPlace || !isNameFixed(thrown)) throw thrown;
-    return replaceInPlace(replacement);
+    replaceInPlace(replacement);
+    return;
   }
   for (const earlier of moved) keepOrDelete(earlier, { ...replacement, draft });
 }

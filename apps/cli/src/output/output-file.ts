@@ -133,20 +133,22 @@ export function createJsonOutput(path: string, value: unknown, mode = ANYBODY): 
   if (existsSync(path) || !writing(path, create)) throw usageError(`${path} already exists: choose another file.`);
 }
 
+/** In a read-only directory, no earlier content can be kept, so only an empty file can be written. */
+function probe(target: string): void {
+  try {
+    new DraftFile(target).close();
+  } catch (thrown) {
+    if (statSync(target, { throwIfNoEntry: false })?.size !== 0) throw thrown;
+    accessSync(target, constants.W_OK);
+  }
+}
+
 /**
  * Throws a CliError if new content cannot be written to `path`. A command calls this function before it does anything
  * that cannot be repeated.
  */
 export function checkOutput(path: string): void {
   const target = targetOf(path);
-  writing(path, () => {
-    // Opening a pipe would wait for its reader, and closing it would end that reader's input.
-    if (target === undefined) return accessSync(path, constants.W_OK);
-    try {
-      new DraftFile(target).close();
-    } catch (thrown) {
-      if (statSync(target, { throwIfNoEntry: false })?.size !== 0) throw thrown;
-      accessSync(target, constants.W_OK);
-    }
-  });
+  // Opening a pipe would wait for its reader, and closing it would end that reader's input.
+  writing(path, () => (target === undefined ? accessSync(path, constants.W_OK) : probe(target)));
 }
