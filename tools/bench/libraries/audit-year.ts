@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import type { TicketQuery } from '@concordat/audit-log';
+import type { LogQuery, TicketQuery } from '@concordat/audit-log';
 import { DAY_MS } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
+import { countGaps, searchEntries } from '../../../apps/memory-logger/src/api/entry-search';
 import { FIRST_DAY, TicketLog, verified } from '../../../apps/memory-logger/src/testing/ticket-log';
 
 const MEBIBYTE = 1 << 20;
@@ -20,10 +21,22 @@ const payment = (key: string): Partial<Ticket> => ({
   result: hex(32),
 });
 
-async function timed(name: string, task: () => Promise<unknown>): Promise<void> {
+/** Prints and returns the milliseconds that a task takes. With `scanMs`, it also prints their share of a full scan. */
+async function timed(name: string, task: () => Promise<unknown>, scanMs?: number): Promise<number> {
   const start = performance.now();
   await task();
-  print(`${name}: ${((performance.now() - start) / 1000).toFixed(1)} s`);
+  const ms = performance.now() - start;
+  print(`${name}: ${(ms / 1000).toFixed(2)} s${scanMs === undefined ? '' : `, ${(ms / scanMs).toFixed(4)} of a scan`}`);
+  return ms;
+}
+
+async function scan({ files }: TicketLog): Promise<void> {
+  for await (const { entry } of files.index.select(() => true)) JSON.parse(entry);
+}
+
+async function firstPage({ files }: TicketLog, query: LogQuery): Promise<void> {
+  const { entries } = await searchEntries(files, query, { before: undefined, limit: 50, bytesMax: MEBIBYTE });
+  if (entries.length === 0 || (await countGaps(files, query)) > 0) throw new Error('the search has lost tickets.');
 }
 
 async function fill(log: TicketLog, perDay: number, days: number): Promise<void> {
@@ -57,9 +70,14 @@ export async function main(perDayText = '1000', daysText = '400'): Promise<void>
     const { count, bytes } = log.files.archive.usage;
     print(`archive: ${count} tickets in ${Math.round(bytes / MEBIBYTE)} MiB`);
     print(`disk: ${parseInt(execFileSync('du', ['-sm', log.folder], { encoding: 'utf8' }))} MiB`);
-    await timed('restart', () => log.restart());
+    await timed('restart', () => log.restart().then(() => log.files.index.update()));
+    print(`heap: ${Math.round(process.memoryUsage().heapUsed / MEBIBYTE)} MiB`);
+    const scanMs = await timed('read every entry', () => scan(log));
+    const firstDay = { kind: 'finished', until: FIRST_DAY + DAY_MS } as const;
+    await timed('first page of the first day', () => firstPage(log, firstDay), scanMs);
+    await timed('first page of one key', () => firstPage(log, { kind: 'finished', key: 'invoice-0-0' }), scanMs);
     await timed('list and verify the first day', list({ until: FIRST_DAY + DAY_MS }, perDay));
-    await timed('search all days for one key', list({ key: 'invoice-0-0' }, 1));
+    await timed('list and verify one key', list({ key: 'invoice-0-0' }, 1), scanMs);
   } finally {
     await log.remove();
   }

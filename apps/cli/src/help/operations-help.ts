@@ -14,6 +14,14 @@ export const AUDIT_HELP: CommandHelp = {
               summary: 'Show the newest entries',
               examples: { 'Show the newest 50 entries.': 'concordat audit log tail --limit 50' },
             },
+            search: {
+              summary: 'Find entries by time, kind, member or person',
+              examples: {
+                'Show why a member was isolated.': 'concordat audit log search --member node-3',
+                'Show the changes of access on one day.':
+                  'concordat audit log search --kind change --since 2027-01-04 --until 2027-01-04',
+              },
+            },
             tickets: {
               summary: 'List the tickets of a period and their approvers',
               examples: {

@@ -1,7 +1,7 @@
 import type { LogEntry } from './entry';
 import { classOf, type EntryClass } from './entry-class';
 import { type EntryKind, termsOf } from './entry-terms';
-import { type FinishedTicket, finishedTicketIn, isRunning, runningTicketIn } from './finished-ticket';
+import { isRunning, type LoggedTicket, loggedTicketIn } from './finished-ticket';
 import { termHash } from './term-hash';
 
 /**
@@ -27,33 +27,30 @@ export interface EntrySummary extends Pick<LogEntry, 'index' | 'at' | 'critical'
   readonly tags: readonly number[];
 }
 
-function topicOf(entry: LogEntry, finished: FinishedTicket | undefined): readonly [Topic, number] {
-  const { about, party, before, state } =
-    entry.event.kind === 'note' ? entry.event.note : ({} as Record<string, unknown>);
+function topicOf(entry: LogEntry, logged: LoggedTicket | undefined): readonly [Topic, number] {
+  const { about, party, before } = entry.event.kind === 'note' ? entry.event.note : ({} as Record<string, unknown>);
   if (about === 'gap' || about === 'change-gap' || about === 'restore' || about === 'lost') return ['loss', entry.at];
   if (about === 'deleted') return ['loss', Number(before) - 1];
   if (about === 'arguments') return ['arguments', 0];
   if (about === 'access' && party !== null) return ['party', 0];
-  const running = about === 'ticket' && isRunning(String(state)) ? runningTicketIn(entry) : undefined;
-  if (running !== undefined) return ['running', running.time];
-  if (finished === undefined) return ['other', 0];
-  const { approved_by: approvals, rejected_by: rejections } = finished.note;
-  return [approvals.length + rejections.length > 0 ? 'voted' : 'unvoted', finished.time];
+  if (logged === undefined) return ['other', 0];
+  if (isRunning(logged.note.state)) return ['running', logged.time];
+  const { approved_by: approvals, rejected_by: rejections } = logged.note;
+  return [approvals.length + rejections.length > 0 ? 'voted' : 'unvoted', logged.time];
 }
 
 /** Summarizes an entry. The summary depends only on the content, so it also applies to logs of earlier releases. */
 export function summaryOf(entry: LogEntry): EntrySummary {
   const { index, at, critical, event } = entry;
-  // Most entries are not about tickets, and this test is cheaper than the validation of a note.
-  const finished = event.kind === 'note' && event.note['about'] === 'ticket' ? finishedTicketIn(entry) : undefined;
-  const [topic, time] = topicOf(entry, finished);
-  const { kind, ticket, key: keyText, members, persons, causes } = termsOf(entry, finished);
+  const logged = loggedTicketIn(entry);
+  const [topic, time] = topicOf(entry, logged);
+  const { kind, ticket, key: keyText, members, persons, causes } = termsOf(entry, logged);
   const key = keyText === undefined ? 0 : termHash('key', keyText);
   const tags = new Set([
     ...members.map((member) => termHash('member', member)),
     ...persons.map((person) => termHash('person', person)),
     ...causes.map((cause) => termHash('cause', cause)),
   ]);
-  const endedAt = finished?.ticket?.ended_at ?? 0;
+  const endedAt = logged?.ticket?.ended_at ?? 0;
   return { index, at, critical, entryClass: classOf(event), topic, time, endedAt, kind, ticket, key, tags: [...tags] };
 }

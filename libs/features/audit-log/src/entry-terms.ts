@@ -1,6 +1,6 @@
 import type { LogEntry, LogEvent } from './entry';
 import { contentOf, fieldsOf, type Fields } from './entry-class';
-import { type FinishedTicket } from './finished-ticket';
+import { isRunning, type LoggedTicket, loggedTicketIn } from './finished-ticket';
 
 /** What an entry records, as a reader of the log distinguishes it (Spec §12.10). */
 export const ENTRY_KINDS = [
@@ -44,16 +44,16 @@ function clientTerms({ names, persons }: Fields, id: string): string[] {
   return [id, ...known, ...texts(known.map((name) => name.split(/[/:]/)[1]))];
 }
 
-function ticketTerms(note: Fields, finished: FinishedTicket | undefined): EntryTerms {
+function ticketTerms(note: Fields, logged: LoggedTicket | undefined): EntryTerms {
   const { id, requester, approved_by, rejected_by, executor, ended_by } = note;
-  const votes = finished?.ticket?.votes ?? [];
+  const votes = logged?.ticket?.votes ?? [];
   const voters = votes.map(({ voter }) => voter);
   const clients = texts(requester, approved_by, rejected_by, executor, ended_by, voters);
   return {
     ...NO_TERMS,
-    kind: finished === undefined ? 'ticket' : 'finished',
+    kind: logged === undefined || isRunning(logged.note.state) ? 'ticket' : 'finished',
     ticket: Number(id),
-    key: finished?.ticket?.key,
+    key: logged?.ticket?.key,
     persons: [...clients.flatMap((client) => clientTerms(note, client)), ...votes.map(({ name }) => name)],
   };
 }
@@ -89,13 +89,13 @@ function guardTerms(event: Extract<LogEvent, { kind: 'note' }>): EntryTerms {
 }
 
 /** Returns an entry's terms. They depend only on the content, so they also apply to logs of earlier releases. */
-export function termsOf(entry: LogEntry, finished: FinishedTicket | undefined): EntryTerms {
+export function termsOf(entry: LogEntry, logged: LoggedTicket | undefined = loggedTicketIn(entry)): EntryTerms {
   const { event } = entry;
   if (event.kind === 'proof') return { ...NO_TERMS, kind: 'proof', members: [event.member], causes: [event.proof] };
   if (event.kind !== 'note') return { ...NO_TERMS, kind: event.kind };
   const { about, id } = event.note;
   if (about === undefined) return guardTerms(event);
-  if (about === 'ticket') return ticketTerms(event.note, finished);
+  if (about === 'ticket') return ticketTerms(event.note, logged);
   if (about === 'arguments') return { ...NO_TERMS, kind: 'arguments', ticket: Number(id) };
   if (about === 'lost') return { ...NO_TERMS, kind: 'gap', ticket: Number(id) };
   return GAPS.has(about) ? { ...NO_TERMS, kind: 'gap' } : changeTerms(event.note);

@@ -1,4 +1,4 @@
-import { isFinal, type Ticket, type TicketState } from '@concordat/shared-state';
+import { isFinal, type Ticket, type TicketState, type TicketVote } from '@concordat/shared-state';
 import type { LogEntry } from './entry';
 import { type TicketNote, ticketNoteIn } from './ticket-note';
 
@@ -21,8 +21,11 @@ export interface FinishedTicket extends LoggedTicket {
 export const isRunning = (state: string): boolean => state === 'started' || state === 'unsure';
 
 function ticketIn({ event, at }: LogEntry, hasState: (state: TicketState) => boolean): LoggedTicket | undefined {
+  // This test is cheaper than the validation of a note.
+  if (event.kind !== 'note' || event.note['about'] !== 'ticket' || !hasState(event.note['state'] as TicketState))
+    return undefined;
   const note = ticketNoteIn(event);
-  if (note?.about !== 'ticket' || !hasState(note.state as TicketState)) return undefined;
+  if (note?.about !== 'ticket') return undefined;
   const ticket = note.receipt?.['ticket'] as Ticket | undefined;
   return { note, ticket, time: ticket?.started_at ?? ticket?.asked_at ?? at };
 }
@@ -35,3 +38,13 @@ export function finishedTicketIn(entry: LogEntry): FinishedTicket | undefined {
 
 /** Returns the started or unsure ticket that an entry records, or undefined for any other entry. */
 export const runningTicketIn = (entry: LogEntry): LoggedTicket | undefined => ticketIn(entry, isRunning);
+
+/** Returns the started, unsure or finished ticket that an entry records, or undefined for any other entry. */
+export const loggedTicketIn = (entry: LogEntry): LoggedTicket | undefined =>
+  ticketIn(entry, (state) => isFinal(state) || isRunning(state));
+
+/** Returns the votes in a ticket's receipt. Without a receipt, the log says only who voted. */
+export function votesOf({ note, ticket }: LoggedTicket): readonly TicketVote[] {
+  const voteOf = (approve: boolean) => (voter: string) => ({ voter, approve, name: '', reason: '' });
+  return ticket?.votes ?? [...note.approved_by.map(voteOf(true)), ...note.rejected_by.map(voteOf(false))];
+}

@@ -40,6 +40,8 @@ export {
   isRunning,
   type LoggedTicket,
   runningTicketIn,
+  loggedTicketIn,
+  votesOf,
 } from './finished-ticket';
 export { namesIn, namesInQuery, unknownNameIn, unknownNameText } from './known-names';
 export { changesOpenTickets, openTicketsAfter, timeProvenBy } from './open-tickets';

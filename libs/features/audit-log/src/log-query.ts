@@ -1,7 +1,6 @@
 import type { LogEntry } from './entry';
 import type { EntrySummary } from './entry-summary';
 import { ENTRY_KINDS, termsOf } from './entry-terms';
-import { finishedTicketIn } from './finished-ticket';
 import { termHash } from './term-hash';
 import type { TicketQuery } from './ticket-query';
 
@@ -63,7 +62,7 @@ export function ticketTermsFilter({ key, approver, agent }: TicketQuery): Filter
 
 /** Compares the terms of an entry whose summary `summaryFilter` has accepted. The summary has only their hashes. */
 export function matchesQuery(entry: LogEntry, { member, person, cause, key }: LogQuery): boolean {
-  const terms = termsOf(entry, finishedTicketIn(entry));
+  const terms = termsOf(entry);
   return (
     (key === undefined || terms.key === key) &&
     (member === undefined || terms.members.includes(member)) &&

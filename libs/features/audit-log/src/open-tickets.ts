@@ -15,6 +15,7 @@ export function openTicketsAfter<T extends EntrySummary>(summaries: Iterable<T>)
 
 /**
  * Returns a log time before which the log has all changes of tickets, apart from its gaps, if it has this entry. The
- * logger writes those changes in order. Only an entry with a key has times from the members, and not from the logger.
+ * logger writes those changes in order. Only a finished ticket with a key has times that the members have signed.
  */
-export const timeProvenBy = ({ key, time, endedAt }: EntrySummary): number => (key === 0 ? 0 : Math.max(time, endedAt));
+export const timeProvenBy = ({ kind, key, time, endedAt }: EntrySummary): number =>
+  kind === 'finished' && key !== 0 ? Math.max(time, endedAt) : 0;

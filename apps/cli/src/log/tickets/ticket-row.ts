@@ -1,5 +1,5 @@
+import { votesOf } from '@concordat/audit-log';
 import { type ListedTicket } from '@concordat/client/internal';
-import { type TicketVote } from '@concordat/shared-state';
 
 /** A client id, with the name that it had when the ticket was logged. */
 export interface Participant {
@@ -46,11 +46,6 @@ export interface TicketRow {
 }
 
 const isoTime = (time: number | undefined): string | null => (time === undefined ? null : new Date(time).toISOString());
-
-function votesOf({ note, ticket }: ListedTicket): readonly TicketVote[] {
-  const voteOf = (approve: boolean) => (voter: string) => ({ voter, approve, name: '', reason: '' });
-  return ticket?.votes ?? [...note.approved_by.map(voteOf(true)), ...note.rejected_by.map(voteOf(false))];
-}
 
 /** Takes every field that it can from the ticket that the members signed, and not from the logger's summary. */
 export function rowOf(listed: ListedTicket): TicketRow {

@@ -154,7 +154,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
       ...period,
       member: term.describe('The node id of a member or guard.'),
       person: term.describe('The name or client id of a voter, agent or operator.'),
-      key: term.describe("A finished ticket's key."),
+      key: term.describe('The key of a ticket that has started or finished.'),
       ticket: integer(1).optional(),
       cause: term.describe('The id of a threat or a proof.'),
       before: integer(0).optional().describe('The `next` of the previous page.'),
