@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { acceptNewSwarm, acceptUpgrade } from './acceptance';
+import { browseAuditLog } from './audit-page';
 import { USER } from './deployments/agent-container';
 import { Compose, guide } from './deployments/compose';
 import { underLoad } from './load';
@@ -53,6 +54,15 @@ acceptNewSwarm(compose, () => {
       await until('data for every panel', hasData, 120_000);
     });
     expect(await terminal.run('docker compose logs nats-0 nats-1 nats-2')).not.toContain('bad certificate');
+  });
+
+  browseAuditLog(compose, async () => {
+    await terminal.run(
+      'docker compose cp provision:/identities/client/token token.txt',
+      'docker compose cp provision:/identities/node-3/. stolen',
+    );
+    const token = await terminal.run('cat token.txt');
+    return { token, genesisFile: 'stolen/genesis.json', identity: 'stolen', broker: 'tls://127.0.0.1:4222' };
   });
 });
 

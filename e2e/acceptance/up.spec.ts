@@ -1,5 +1,15 @@
 import { acceptNewSwarm, acceptUpgrade } from './acceptance';
+import { browseAuditLog } from './audit-page';
 import { Up } from './deployments/up';
 
-acceptNewSwarm(new Up());
+const up = new Up();
+const FOLDER = '.concordat/local';
+
+acceptNewSwarm(up, () =>
+  browseAuditLog(up, async () => ({
+    genesisFile: `${FOLDER}/genesis.json`,
+    identity: `${FOLDER}/node-3`,
+    broker: await up.brokerAccess(),
+  })),
+);
 acceptUpgrade(new Up());

@@ -32,8 +32,8 @@ export class Liar {
   /** The number of messages sent. */
   sent = 0;
 
-  private constructor(
-    private readonly swarm: Swarm,
+  constructor(
+    private readonly swarm: Pick<Swarm, 'genesis'>,
     private readonly name: string,
     private readonly key: KeyPair,
     private readonly bus: NatsBus,

@@ -5,6 +5,8 @@ export const VIEWS = [
   { name: 'swarm', title: 'Overview' },
   { name: 'state', title: 'Shared state', item: 'key' },
   { name: 'tickets', title: 'Tickets', item: 'ticket' },
+  { name: 'finished', title: 'Finished tickets', item: 'key' },
+  { name: 'log', title: 'Audit log', item: 'entry' },
   { name: 'clients', title: 'Clients', item: 'client' },
   { name: 'apps', title: 'Applications', item: 'app' },
   { name: 'operators', title: 'Operators' },

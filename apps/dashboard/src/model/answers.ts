@@ -27,3 +27,5 @@ export type ChangeCheck = AnswerOf<'check_change'>;
 export type ChangesAnswer = AnswerOf<'get_page_changes'>;
 export type PendingChange = ChangesAnswer['changes'][number];
 export type WhyAnswer = AnswerOf<'explain_proposal'>;
+export type LogSearchAnswer = AnswerOf<'search_page_log'>;
+export type EntryProofAnswer = AnswerOf<'get_page_log_proof'>;

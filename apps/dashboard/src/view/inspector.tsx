@@ -8,7 +8,10 @@ import { Readable } from './parts';
 type Verdict = Awaited<ReturnType<typeof check>>;
 
 async function check(id: string) {
-  const [answer, { verify }] = await Promise.all([ask('get_page_proposal', { proposal_id: id }), import('../verify')]);
+  const [answer, { verify }] = await Promise.all([
+    ask('get_page_proposal', { proposal_id: id }),
+    import('../verify/verify'),
+  ]);
   const decision = answer.status === 'decided' ? answer : undefined;
   return { decision, ...(await verify(decision?.certificate, ask)) };
 }

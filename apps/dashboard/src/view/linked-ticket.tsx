@@ -26,8 +26,9 @@ export function LinkedTicket({ id, now }: { readonly id: number; readonly now: n
   const item = { ownId: key.voter?.id, names: last?.answer.names, now, isOpened: true };
   return (
     <>
-      <p>
+      <p class="row actions">
         <Link to={{ view: 'tickets' }}>All waiting tickets</Link>
+        <Link to={{ view: 'log', kind: 'ticket', ticket: `${id}` }}>This ticket in the audit log</Link>
       </p>
       {refusal !== undefined && (
         <p class="refusal" role="alert">

@@ -3,6 +3,7 @@ import type { FaultMargin } from '../model/fault-margin';
 import { lookOf } from '../model/member-look';
 import { grouped } from '../model/format';
 import { Sign } from './glyph';
+import { Link } from './link';
 import type { Order } from './local';
 
 /** The number of members that fit without scrolling. */
@@ -59,6 +60,11 @@ export function Members({ status, margin, suspects, local, order }: MembersProps
                   <td>
                     <Sign kind={node.is_leader && kind === 'good' ? 'leader' : kind} />
                     {text}
+                    {(node.isolated || kind === 'proven' || kind === 'suspected') && (
+                      <Link to={{ view: 'log', member: name }} class="why">
+                        Why?<span class="hidden"> {name}</span>
+                      </Link>
+                    )}
                   </td>
                   <td class="number">{node.total_decisions === null ? 'unknown' : grouped(node.total_decisions)}</td>
                   <td class={margin.needed.has(name) && margin.missing === 0 ? 'next needed' : 'next'}>

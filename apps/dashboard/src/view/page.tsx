@@ -21,6 +21,8 @@ import { Inspector } from './inspector';
 import { KeyDetails } from './key-details';
 import { LinkedTicket } from './linked-ticket';
 import { type Order, TryIt } from './local';
+import { FinishedTickets } from './log/finished-tickets';
+import { LogView } from './log/log-view';
 import { Members } from './members';
 import { AuditLog } from './audit-log';
 import { Operators } from './operators';
@@ -176,6 +178,8 @@ export function Page({ state }: { readonly state: PageState }) {
                 {view === 'tickets' && linked !== undefined && (
                   <LinkedTicket key={linked} id={linked} now={state.now} />
                 )}
+                {view === 'finished' && <FinishedTickets answer={state.answer} />}
+                {view === 'log' && <LogView answer={state.answer} />}
                 {view === 'operators' && <Operators now={state.now} />}
               </>
             )}

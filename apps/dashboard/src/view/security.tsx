@@ -1,6 +1,7 @@
 import type { PageAnswer, SecurityEvent, Threat } from '../model/answers';
 import { visible } from '../model/state-text';
 import { agoText, listed, plain, sentence } from '../model/format';
+import { Link } from './link';
 
 const SHOWN_EVENTS = 7;
 
@@ -20,7 +21,8 @@ function ThreatNow({ threat, now }: { threat: Threat; now: number }) {
           {certainty === 'proven'
             ? "Proven by the member's own signatures. "
             : 'Only a suspicion: no member loses its vote for it. '}
-          {sentence(level)}, began {agoText(now - since)}
+          {sentence(level)}, began {agoText(now - since)}.{' '}
+          <Link to={{ view: 'log', cause: threat.id }}>Reports and responses</Link>
         </span>
       </p>
     </li>
@@ -79,6 +81,9 @@ export function SecurityEvents({
           ))}
         </ol>
       )}
+      <p>
+        <Link to={{ view: 'log', kind: 'threat' }}>All threats in the audit log</Link>
+      </p>
     </section>
   );
 }
