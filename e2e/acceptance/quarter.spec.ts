@@ -17,7 +17,7 @@ import type { Job } from './terminal';
 const WEEKS = 13;
 const SMALL_PAYMENTS = 20_000;
 /** The weeks in which a payment reaches the bank without a reported outcome. */
-const FAULTS: Readonly<Record<number, string>> = { 0: 'lost', 2: 'crash', 5: 'lost', 10: 'crash' };
+const FAULTS: Readonly<Record<number, string>> = { 0: 'lost', 2: 'lost', 5: 'lost', 10: 'crash' };
 /** Such a payment is settled after the export of its month, or not in this quarter. */
 const WEEKS_TO_SETTLE = 5;
 const SETTLED_LATE = 3;
