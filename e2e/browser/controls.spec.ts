@@ -86,9 +86,10 @@ describe('the web dashboard with demo controls that kill members and simulate at
     await waitForHeadline(page, 'node-3 was caught lying, decisions continue');
     await page.getByText(/evidence against node-3, of the kind "equivocation"/).waitFor();
     await picture(page, 'page-attack');
-    await auditScreens(page, 'overview-attack');
     await press(page, 'Stop the attack');
     await page.getByRole('button', { name: 'Attack', exact: true }).waitFor();
+    await page.locator('.ring .proven').getByText('Byzantine').waitFor();
+    await auditScreens(page, 'overview-attack');
     const release = ['release', '--node-id', 'node-3', '--genesis', join(up.folder, 'genesis.json')];
     expect(await concordat(...release, '--server', up.urlOf('node-0'))).toMatchObject({ exitCode: 0 });
     await page.close();

@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Browser, type Page } from 'playwright-core';
 import { PartySwarm } from '../src/restricted/party-swarm';
+import { Incidents } from '../src/testing/runbook/incidents';
 import { Swarm } from '../src/testing/swarm';
 import { PageOpener, startBrowser } from './browser';
-import { openView, press } from './live-page';
+import { follow, openView, press } from './live-page';
 import { auditScreens } from './screens';
 
 async function enterToken(page: Page, token: string): Promise<void> {
@@ -15,7 +18,7 @@ describe('a link to a key, a client or an application', () => {
   let opener: PageOpener;
 
   beforeAll(async () => {
-    browser = await startBrowser();
+    browser = await startBrowser(['--ignore-certificate-errors']);
     opener = new PageOpener(browser);
   });
   afterEach(() => opener.expectNoErrorOrForeignHost());
@@ -39,6 +42,30 @@ describe('a link to a key, a client or an application', () => {
       await Promise.all([page.close(), restricted.close()]);
     } finally {
       await parties.stop();
+    }
+  });
+
+  it('opens in a provisioned swarm, whose broker limits the subjects of each service', async () => {
+    const incidents = await Incidents.start();
+    try {
+      const { swarm, client } = incidents;
+      await incidents.admittedClient();
+      await client.state.put('config/model', 'large');
+      await client.apps.deploy('echo', 'export const queries = { echo: (input) => input };', { callers: 'anybody' });
+      for (const server of ['orchestrator', 'node-1']) {
+        const page = await opener.open(`${swarm.urlOf(server)}/?view=state&key=config/model`);
+        await enterToken(page, readFileSync(join(swarm.provisioned.folder, 'token.txt'), 'utf8'));
+        await page.getByText('large', { exact: true }).waitFor();
+        await openView(page, 'Clients');
+        await follow(page, 'node-0/planner');
+        await page.getByRole('region', { name: 'Quota' }).waitFor();
+        await openView(page, 'Applications');
+        await follow(page, 'echo');
+        await page.getByRole('heading', { name: 'Version 1' }).waitFor();
+        await page.close();
+      }
+    } finally {
+      await incidents.stop();
     }
   });
 

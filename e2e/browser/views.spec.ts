@@ -86,6 +86,16 @@ describe('the web dashboard', () => {
     await page.close();
   });
 
+  it('shows the id in a link to an unknown decision as text', async () => {
+    const page = await pageOpener.open(`${up.urlOf('node-2')}/?decision=%3Cb%3E%E2%80%AE${'W'.repeat(80)}`);
+    await page.getByText('The certificate cannot be verified now').waitFor();
+    expect(await page.getByRole('dialog').getByRole('heading').innerText()).toMatch(/^Decision <b>\\u\{202e\}W+$/);
+    await auditScreens(page, 'decision-unknown');
+    await press(page, 'Close');
+    await page.waitForURL(`${up.urlOf('node-2')}/`);
+    await page.close();
+  });
+
   it('reports an invalid certificate if the server alters a signature', async () => {
     await decideAt(up.urlOf('node-2'), 'altered');
     const page = await pageOpener.open(up.urlOf('node-2'));

@@ -12,12 +12,12 @@ async function check(id: string) {
     ask('get_page_proposal', { proposal_id: id }),
     import('../verify/verify'),
   ]);
-  const decision = answer.status === 'decided' ? answer : undefined;
-  return { decision, ...(await verify(decision?.certificate, ask)) };
+  if (answer.status !== 'decided') throw new Error(`the proposal has the status ${answer.status}, and no certificate`);
+  return { decision: answer, ...(await verify(answer.certificate, ask)) };
 }
 
 function Proof({ decision, verdict, tookMs }: Verdict) {
-  const certificate: Readonly<Record<string, unknown>> = decision?.certificate ?? {};
+  const certificate: Readonly<Record<string, unknown>> = decision.certificate ?? {};
   // Show the value exactly as it was proposed, because parsing it in JavaScript may lose data.
   const valueText = verdict.holds ? verdict.value_text : undefined;
   return (
@@ -30,7 +30,7 @@ function Proof({ decision, verdict, tookMs }: Verdict) {
       </p>
       <h3>Value</h3>
       <pre tabIndex={0}>
-        <Readable text={visibleJson(valueText ?? JSON.stringify(decision?.decided_value ?? null, null, 2))} />
+        <Readable text={visibleJson(valueText ?? JSON.stringify(decision.decided_value ?? null, null, 2))} />
       </pre>
       {verdict.holds && (
         <dl>
@@ -77,13 +77,13 @@ export function Inspector({ proposalId, onClose }: { readonly proposalId: string
     <dialog ref={dialog} onClose={onClose} aria-labelledby="inspected">
       <header>
         <h2 id="inspected">
-          Decision <code>{proposalId}</code>
+          Decision <code class="client">{visible(proposalId)}</code>
         </h2>
         <button type="button" onClick={() => dialog.current?.close()}>
           Close
         </button>
       </header>
-      {failure !== undefined && <p class="verdict bad">The certificate cannot be verified now: {failure}</p>}
+      {failure !== undefined && <p class="verdict bad">The certificate cannot be verified now: {visible(failure)}</p>}
       {checked === undefined && failure === undefined && <p class="quiet">Verifying signatures…</p>}
       {checked !== undefined && <Proof {...checked} />}
     </dialog>
