@@ -156,6 +156,21 @@ describe('the audit log on the live page', () => {
     await page.close();
   });
 
+  it('calls the valid proof of another entry invalid', async () => {
+    const page = await open('?view=finished&key=invoice-17');
+    await page.route('**/api/v1/page/log/proof?*', (route) =>
+      route.continue({
+        url: route
+          .request()
+          .url()
+          .replace(/index=\d+/, 'index=0'),
+      }),
+    );
+    await page.getByRole('link', { name: 'invoice-17' }).click();
+    await page.getByText('The proof is invalid: it proves entry 0').waitFor();
+    await page.close();
+  });
+
   it.each([
     ['?view=log&entry=99999999', 'the log has only'],
     ['?view=log&entry=x', 'its index must be a whole number'],
@@ -183,6 +198,12 @@ describe('the audit log on the live page', () => {
     await page.getByRole('region', { name: 'Related entries' }).getByText('isolate node-3').waitFor();
     await page.getByText('Your browser verified that node-3').first().waitFor();
     await auditScreens(page, 'log-threat');
+    await page.route('**/api/v1/page/evidence/*', async (route) => {
+      const stored = (await (await route.fetch()).json()) as { proof: string };
+      await route.fulfill({ json: { ...stored, proof: `AAAA${stored.proof}` } });
+    });
+    await page.reload();
+    await page.getByText('The evidence is invalid: the server sent other evidence').first().waitFor();
     await openView(page, 'Audit log');
     await page.getByRole('link', { name: 'Older' }).waitFor();
     await auditScreens(page, 'log');

@@ -196,6 +196,22 @@ export const AUDIT_LOG = [
     killers: [test('memory-logger/feeds/decision-feed')],
   },
   {
+    name: 'search-ignores-pruning',
+    section: '12',
+    rule: 'A search finds an entry that moves to the archive while the search runs.',
+    patches: [
+      patch('storage/audit-log/log-index', 'receipts === this.log.archive.receipts ?', 'receipts !== undefined ?'),
+    ],
+    killers: [test('memory-logger/api/entry-search')],
+  },
+  {
+    name: 'search-trusts-hashes',
+    section: '12',
+    rule: 'A search returns no entry that has only the hash of a term.',
+    patches: [patch('memory-logger/api/entry-search', 'if (!matchesQuery(entry, query)) continue;', '')],
+    killers: [test('memory-logger/api/entry-search')],
+  },
+  {
     name: 'decisions-hidden-as-heads',
     section: '9',
     rule: 'A batch may be omitted from the audit log only if it contains only log heads.',
