@@ -55,7 +55,7 @@ import { createLoggerMetrics, type LoggerMetrics } from './metrics';
         logger: Logger,
         onFatal: OnFatal,
       ) => {
-        metrics.damaged.set(log instanceof LogDamage ? 1 : 0);
+        for (const gauge of [metrics.damaged, metrics.stopped]) gauge.set(log instanceof LogDamage ? 1 : 0);
         // A damaged logger does not follow the member table, so it knows only its signed appointment.
         metrics.standing.setAppointmentEnd(identity.appointment?.value.until ?? NaN);
         return log instanceof LogDamage

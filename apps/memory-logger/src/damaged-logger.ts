@@ -1,14 +1,14 @@
 import { type Bus } from '@concordat/nats';
 import { type GuardIdentity, type ServiceLogger } from '@concordat/service';
-import { type LoggerPort } from './api/log-api';
+import { type LoggerPort, type Stoppage } from './api/log-api';
 import { Alarm } from './log/alarm';
 import { PeriodicTask } from './periodic-task';
 
 const ALARM_MS = 10_000;
 
 /**
- * Replaces the memory logger when the log is found damaged at startup. It raises an alarm, serves no entries, and
- * leaves the files untouched for inspection.
+ * Replaces the memory logger when the log's Merkle tree cannot be computed at startup. It raises an alarm, serves no
+ * entries, and leaves the files untouched for inspection.
  */
 export class DamagedLogger implements LoggerPort {
   readonly files = undefined;
@@ -28,8 +28,8 @@ export class DamagedLogger implements LoggerPort {
     return this.identity.nodeId;
   }
 
-  get isConnected(): boolean {
-    return this.bus.status() === 'connected';
+  get stoppage(): Stoppage {
+    return { status: 'damaged', reason: this.damage };
   }
 
   verify(): Promise<string> {

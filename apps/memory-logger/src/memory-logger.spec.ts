@@ -187,6 +187,24 @@ it("the audit logger appends nothing to a rolled-back log, even if the members' 
   expect(size).toBe(1);
 });
 
+it.each([
+  ['behind', 0],
+  ['full', 2 ** 40],
+])('an audit logger that fetches no decisions for 30 s reports that it is %s', async (status, bytes) => {
+  const { files, swarm, memoryLogger } = await begun(1);
+  jest.spyOn(files, 'bytes', 'get').mockReturnValue(bytes);
+  jest.spyOn(memoryLogger.standing, 'check').mockReturnValue(undefined);
+  swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
+  await memoryLogger.start();
+  await jest.advanceTimersByTimeAsync(29_000);
+  const early = memoryLogger.stoppage;
+  await jest.advanceTimersByTimeAsync(2_000);
+  const late = memoryLogger.stoppage;
+  await memoryLogger.stop();
+  await files.close();
+  expect([early, late?.status]).toEqual([undefined, status]);
+});
+
 it('the audit logger requests the current membership if no member from the genesis responds', async () => {
   const { files, asked, memoryLogger } = await begun(1);
   await memoryLogger.start();

@@ -6,8 +6,8 @@ import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
 import { subjectsOf, supports, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceLogger, GuardStanding } from '@concordat/service';
-import { type AuditLogFiles, LogDamage, StorageFailure } from '@concordat/storage';
-import { type LoggerPort } from './api/log-api';
+import { type AuditLogFiles, StorageFailure } from '@concordat/storage';
+import { type LoggerPort, type Stoppage } from './api/log-api';
 import { type LoggerSettings } from './config';
 import { DecisionFeed } from './feeds/decision-feed';
 import { EpochFeed } from './feeds/epoch-feed';
@@ -18,6 +18,8 @@ import { ThreatFeed } from './feeds/threat-feed';
 import { TicketCoverage } from './feeds/ticket-coverage';
 import { TicketFeed } from './feeds/ticket-feed';
 import { Alarm } from './log/alarm';
+import { BEHIND_AFTER_MS } from './log/backlog';
+import { describeDamage, noteDamage } from './log/damage-notes';
 import { Gate } from './log/gate';
 import { HeadWitness, type WitnessedHead } from './log/head-witness';
 import { Journal } from './log/journal';
@@ -81,11 +83,9 @@ export class MemoryLogger implements LoggerPort {
   private readonly gate: Gate;
   private feed: DecisionFeed | undefined;
   private ticketFeed: TicketFeed | undefined;
-  /**
-   * `found` describes damage to the log files. `contradiction` describes a mismatch between the log and the head that
-   * the members have recorded.
-   */
-  private found: string | undefined;
+  /** When each feed of the shared state was first seen behind. It has no element while it keeps up. */
+  private readonly behindSinceMs = new Map<string, number>();
+  /** Describes a mismatch between the log and the head that the members have recorded. */
   private contradiction: string | undefined;
   private verifying: Promise<string | undefined> | undefined;
 
@@ -163,7 +163,19 @@ export class MemoryLogger implements LoggerPort {
   }
 
   get damage(): string | undefined {
-    return this.found ?? this.contradiction;
+    return this.contradiction ?? describeDamage(this.files.damagedRanges);
+  }
+
+  get stoppage(): Stoppage | undefined {
+    if (this.contradiction !== undefined) return { status: 'damaged', reason: this.contradiction };
+    if (!this.isConnected) return { status: 'deaf', reason: 'it cannot reach the broker' };
+    const unappointed = this.standing.check();
+    if (unappointed !== undefined) return { status: 'unappointed', reason: unappointed };
+    const ages = [...this.behindSinceMs.values()].map((sinceMs) => performance.now() - sinceMs);
+    if (Math.max(this.feed?.backlog.ageMs ?? 0, ...ages) < BEHIND_AFTER_MS) return undefined;
+    return this.gate.isNearlyFull
+      ? { status: 'full', reason: 'its log is full, and the members have not witnessed the entries to prune' }
+      : { status: 'behind', reason: `it has not caught up with the members for ${BEHIND_AFTER_MS / 1_000} s or more` };
   }
 
   get witnessed(): WitnessedHead | undefined {
@@ -217,6 +229,9 @@ export class MemoryLogger implements LoggerPort {
       record: (event, critical) => this.record(event, critical),
       onRefused: () => this.options.metrics.refused.inc(),
     });
+    const { rebuiltBecause: reason } = this.files;
+    if (reason !== undefined)
+      logger.error({ reason }, 'the archive was damaged, and was rebuilt from its intact records');
     await this.restores.load();
     const position = await findPosition(this.files);
     const feed = new DecisionFeed(
@@ -280,7 +295,7 @@ export class MemoryLogger implements LoggerPort {
   verify(): Promise<string | undefined> {
     this.verifying ??= this.files
       .verify()
-      .then((damage) => (this.found = damage?.message ?? this.found) ?? this.contradiction)
+      .then(() => this.damage)
       .finally(() => (this.verifying = undefined));
     return this.verifying;
   }
@@ -321,6 +336,8 @@ export class MemoryLogger implements LoggerPort {
     });
     this.repeat(of, async () => {
       const hasMoved = await feed.pull();
+      if (feed.isBehind) this.behindSinceMs.set(of, this.behindSinceMs.get(of) ?? performance.now());
+      else this.behindSinceMs.delete(of);
       if (hasMoved) this.wake(of, feed.isBehind);
       return hasMoved;
     });
@@ -346,7 +363,6 @@ export class MemoryLogger implements LoggerPort {
     const runLoggingErrors = (): Promise<boolean> =>
       task().catch((error: unknown) => {
         if (error instanceof StorageFailure) this.onDiskFailed(error);
-        if (error instanceof LogDamage) this.found = error.message;
         this.options.logger.warn({ err: error, task: name }, 'a background task failed and will be retried');
         return true;
       });
@@ -364,7 +380,7 @@ export class MemoryLogger implements LoggerPort {
   private record(event: LogEvent, critical = classOf(event) === 'change'): void {
     if (this.gate.pass(event, critical)) return;
     this.options.metrics.refused.inc();
-    if (this.damage === undefined) this.pruner.onDroppedEarly(classOf(event));
+    if (this.contradiction === undefined) this.pruner.onDroppedEarly(classOf(event));
   }
 
   /** Ends the process. After one failure the log files reject every operation, and only a restart reopens them. */
@@ -389,6 +405,7 @@ export class MemoryLogger implements LoggerPort {
         this.gate.open();
         this.wakeFeeds();
         this.wake('epochs');
+        this.wake('check');
       }
       if (this.files.bytes > this.pruner.bounds.bytesMax) this.wake('upkeep');
       return this.witness.propose();
@@ -413,13 +430,16 @@ export class MemoryLogger implements LoggerPort {
   }
 
   private async check(): Promise<boolean> {
+    await this.files.check();
+    if (this.gate.isOpen)
+      await noteDamage(this.files, (events) => {
+        for (const event of events) this.record(event);
+        this.wake('alarm');
+        return this.journal.flush();
+      });
     // A search would otherwise have to read all entries since the previous search.
     await this.files.index.update();
-    const damage = await this.files.check();
-    if (damage === undefined) return false;
-    this.found = damage.message;
-    this.wake('alarm');
-    return true;
+    return false;
   }
 
   private async prune(): Promise<boolean> {
@@ -456,6 +476,7 @@ export class MemoryLogger implements LoggerPort {
       metrics.unwitnessed.set(unwitnessed.sample(this.files.durableSize, witnessed, performance.now()));
       metrics.sequence.set(this.sequence);
       metrics.damaged.set(this.damage === undefined ? 0 : 1);
+      metrics.stopped.set(this.stoppage === undefined ? 0 : 1);
     });
   }
 }

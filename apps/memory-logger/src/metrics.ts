@@ -58,7 +58,11 @@ export function createLoggerMetrics(registry?: Registry, options: MeterOptions =
     sequence: gauge('audit_log_sequence', 'Sequence of the last decision that the logger has processed.'),
     damaged: gauge(
       'audit_log_damaged',
-      '1 if the log differs from what the logger wrote or from the log head that the members recorded, otherwise 0.',
+      '1 if the log has damaged entries whose loss no operator has accepted, or differs from the log head that the members recorded, otherwise 0.',
+    ),
+    stopped: gauge(
+      'audit_log_stopped',
+      '1 if the logger does not log, or has not caught up with the members for 30 s, otherwise 0.',
     ),
   };
 }

@@ -93,8 +93,8 @@ export const AUDIT_LOG = [
     name: 'damage-taken-for-a-power-loss',
     section: '12',
     rule: 'After a power loss, only entries that were not yet durable may be missing.',
-    patches: [patch('storage/audit-log/log-segment', 'durable > chain.size', 'durable < 0')],
-    killers: [test('storage/audit-log/audit-log-files')],
+    patches: [patch('storage/audit-log/load-segments', 'Math.max(durable, synced)', 'Math.max(durable, 0 * synced)')],
+    killers: [test('storage/audit-log/damaged-files', 'does not open after a zeroed block in the newest file')],
   },
   {
     name: 'drops-what-nobody-witnessed',
@@ -127,9 +127,9 @@ export const AUDIT_LOG = [
   {
     name: 'altered-file-pruned',
     section: '12',
-    rule: 'An altered log file is not pruned.',
-    patches: [patch('storage/audit-log/audit-log-files', 'if (altered !== undefined) throw altered;', '')],
-    killers: [test('storage/audit-log/audit-log-files')],
+    rule: 'A damaged range outlasts the pruning of its file.',
+    patches: [patch('storage/audit-log/audit-log-files', 'await this.damage.beforePruning();', '')],
+    killers: [test('storage/audit-log/damaged-files', 'a damaged range outlasts its pruned file')],
   },
   {
     name: 'early-head-forgotten',

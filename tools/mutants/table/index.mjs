@@ -7,6 +7,7 @@ import { AGREEMENT } from './agreement.mjs';
 import { APPLICATION_REPAIRS } from './application-repairs.mjs';
 import { APPLICATION_RULES } from './application-rules.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
+import { LOG_DAMAGE } from './log-damage.mjs';
 import { AUDIT_TICKETS } from './audit-tickets.mjs';
 import { GUARD_AUTHORITY } from './guard-authority.mjs';
 import { BALLOT_LOG } from './ballot-log.mjs';
@@ -142,6 +143,7 @@ export const MUTANTS = [
   ...EVIDENCE,
   ...CONTROL,
   ...AUDIT_LOG,
+  ...LOG_DAMAGE,
   ...AUDIT_TICKETS,
   ...GUARD_AUTHORITY,
   ...TICKET_LOG,

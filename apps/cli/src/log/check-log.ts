@@ -1,4 +1,4 @@
-import { type LogHead } from '@concordat/audit-log';
+import { describeRange, type LogHead } from '@concordat/audit-log';
 import { type LogHeader, type LogItem, LogVerifier, verdictOf } from '@concordat/client/internal';
 import { type AcrossEpochs, CertificateError, type DecisionRefusal, type LogProof } from '@concordat/client/verify';
 import { type Genesis } from '@concordat/protocol';
@@ -136,11 +136,13 @@ function gapFields({ gaps = [], earlier = 0, oldest }: CheckedLog): [string, str
 
 /** Describes a valid log for people. */
 export function describeLog(checked: CheckedLog): string {
-  const { log, oldest, size, root, restores, archived } = checked;
+  const { log, oldest, size, root, restores, archived, damaged_ranges: damaged = [] } = checked;
+  const flaws = [
+    ...(restores === undefined ? [] : [`it was restored with ${restores === 1 ? 'a gap' : `${restores} gaps`}`]),
+    ...(damaged.length === 0 ? [] : ['damaged entries leave a gap']),
+  ];
   const headline =
-    restores === undefined
-      ? 'The log is valid.'
-      : `The log is valid, but incomplete: it was restored with ${restores === 1 ? 'a gap' : `${restores} gaps`}.`;
+    flaws.length === 0 ? 'The log is valid.' : `The log is valid, but incomplete: ${flaws.join(', and ')}.`;
   return `${headline}\n${renderFields([
     ['log', log],
     ['entries', `${oldest} to ${size - 1}`],
@@ -148,5 +150,6 @@ export function describeLog(checked: CheckedLog): string {
     ['root', root],
     ['witnessed', describeWitnessed(checked)],
     ...gapFields(checked),
+    ...damaged.map((range) => ['damaged', describeRange(range)] as const),
   ])}`;
 }

@@ -146,7 +146,7 @@ class Download {
     }
   }
 
-  private finish(name: string, { swarm_id, head, appointment, epochs }: ExportPage): CheckedLog {
+  private finish(name: string, { swarm_id, head, appointment, epochs, damage }: ExportPage): CheckedLog {
     const { receipts, archived } = this;
     const fields = {
       format: LOG_FORMAT,
@@ -154,6 +154,7 @@ class Download {
       head,
       appointment,
       epochs,
+      damage,
       receipts,
       ...(archived > 0 && { archived }),
     };

@@ -1,3 +1,4 @@
+import { type DamagedRange, isCovered } from '@concordat/audit-log';
 import { FakeServer } from '@concordat/tooling/testing';
 import { run, type Captured } from '../testing/captured';
 import { type UnverifiedEntry, describeEntry } from './entry-description';
@@ -26,6 +27,7 @@ describe('`concordat audit log tail` (shows the newest audit log entries)', () =
   let log: readonly object[];
   /** The index of the oldest entry that is still stored. */
   let oldest: number;
+  let damaged: DamagedRange[];
   beforeAll(async () => {
     const pageOf = (url: string): object => {
       const { searchParams: query } = new URL(url, 'http://localhost');
@@ -33,14 +35,20 @@ describe('`concordat audit log tail` (shows the newest audit log entries)', () =
       const from = query.has('from') ? Number(query.get('from')) : Math.max(oldest, log.length - limit);
       // Return at most 200 entries. A real server also returns fewer entries than requested when the entries are long.
       const entries = log.slice(from, from + Math.min(limit, 200));
-      return { entries: entries.map((event, at) => ({ index: from + at, at: 0, critical: false, event })), next: null };
+      const end = from + entries.length;
+      const all = entries.map((event, at) => ({ index: from + at, at: 0, critical: false, event }));
+      const intact = all.filter(({ index }) => !isCovered(damaged, index));
+      return { from, entries: intact, next: end < log.length ? end : null, damaged_ranges: damaged };
     };
     server = await FakeServer.listen({
       'GET /api/v1/log/entries': ({ url }) => ({ body: pageOf(url) }),
-      'GET /api/v1/log/status': () => ({ body: { oldest } }),
+      'GET /api/v1/log/status': () => ({ body: { oldest, damaged_ranges: damaged } }),
     });
   });
-  beforeEach(() => (oldest = 0));
+  beforeEach(() => {
+    oldest = 0;
+    damaged = [];
+  });
   afterAll(() => server.close());
 
   const tail = (...args: string[]): Promise<Captured> => run(['log', 'tail', '--server', server.url, ...args]);
@@ -55,6 +63,14 @@ describe('`concordat audit log tail` (shows the newest audit log entries)', () =
     expect(indexesIn(await tail('--json'))).toEqual([0, 2, 3, 4, 5, 7, 8]);
     expect(indexesIn(await tail('--json', '--limit', '2'))).toEqual([7, 8]);
     expect(indexesIn(await tail('--json', '--all'))).toHaveLength(log.length);
+  });
+
+  it('shows the entries on both sides of a long damaged range, and warns of it', async () => {
+    log = Array.from({ length: 9_003 }, (_, at) => decision(at + 1));
+    damaged = [{ from: 2, through: 8_900, since: 0, accepted: false }];
+    const captured = await tail('--json', '--limit', '256');
+    expect(indexesIn(captured).slice(0, 3)).toEqual([0, 1, 8_901]);
+    expect(captured.err).toContain('cannot read entries 2 to 8900 (logged after 1970-01-01T00:00:00.000Z)');
   });
 
   it('searches past hundreds of repeated entries, back to the oldest stored entry', async () => {

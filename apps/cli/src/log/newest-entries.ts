@@ -1,5 +1,5 @@
 import { type RequestOf } from '@concordat/api';
-import { readEntry } from '@concordat/audit-log';
+import { type DamagedRange, readEntry } from '@concordat/audit-log';
 import { CliError, EXIT, type HttpApi } from '@concordat/tooling';
 import { withoutRepetitions, type UnverifiedEntry } from './entry-description';
 import { archivedEntries, withRetries } from './logger-pages';
@@ -14,9 +14,16 @@ const PAGES_MAX = 20;
 /** A memory logger's response, with entries in log order. */
 export interface EntriesPage {
   readonly entries: readonly UnverifiedEntry[];
+  readonly damaged_ranges?: readonly DamagedRange[] | undefined;
 }
 
-async function pageOf(api: HttpApi, request: RequestOf<'list_log_entries'>): Promise<EntriesPage> {
+/** A page of the files, whose indexes have gaps where entries are damaged. */
+interface FilesPage extends EntriesPage {
+  readonly from: number;
+  readonly next: number | null;
+}
+
+async function pageOf(api: HttpApi, request: RequestOf<'list_log_entries'>): Promise<FilesPage> {
   const page = await api.call('list_log_entries', request);
   if ('entries' in page) return page;
   throw new CliError(EXIT.no, 'NO_LOG', `the response from ${api.server} has no log entries field.`);
@@ -27,12 +34,14 @@ export const newestOf = (api: HttpApi, limit: number): Promise<EntriesPage> => p
 
 /** Returns up to `limit` of the newest entries that are not repetitions. Rejects with a CliError on failure. */
 export async function newestDistinct(api: HttpApi, limit: number): Promise<EntriesPage> {
-  const answer = await newestOf(api, PAGE_MAX);
+  const answer = await pageOf(api, { limit: PAGE_MAX });
   let entries = answer.entries;
   let distinct = withoutRepetitions(entries);
   const { oldest } = distinct.length >= limit ? { oldest: Infinity } : await api.call('get_log_status');
-  for (let pages = 1; pages < PAGES_MAX && distinct.length < limit && (entries[0]?.index ?? 0) > oldest; pages++) {
-    entries = [...(await before(api, entries[0]?.index ?? 0, oldest)), ...entries];
+  for (let pages = 1, start = answer.from; pages < PAGES_MAX && distinct.length < limit && start > oldest; pages++) {
+    const end = answer.damaged_ranges?.find(({ from, through }) => from < start && start <= through + 1)?.from ?? start;
+    start = Math.max(oldest, end - PAGE_MAX);
+    entries = [...(await between(api, start, end)), ...entries];
     distinct = withoutRepetitions(entries);
   }
   return { ...answer, entries: distinct.slice(-limit) };
@@ -68,14 +77,13 @@ async function startOfNewest(api: HttpApi, limit: number): Promise<number> {
   return low;
 }
 
-/** Fetches up to one page of entries before index `end`. Large entries may need several requests. */
-async function before(api: HttpApi, end: number, oldest: number): Promise<UnverifiedEntry[]> {
+/** Fetches the entries from `start` up to `end`, which is at most one page. Large entries may need several requests. */
+async function between(api: HttpApi, start: number, end: number): Promise<UnverifiedEntry[]> {
   const found: UnverifiedEntry[] = [];
-  for (let from = Math.max(oldest, end - PAGE_MAX); from < end;) {
-    const { entries } = await pageOf(api, { from, limit: end - from });
-    if (entries.length === 0) break;
+  for (let from = start; from < end;) {
+    const { entries, next } = await pageOf(api, { from, limit: end - from });
     found.push(...entries);
-    from += entries.length;
+    from = next !== null && next > from ? next : end;
   }
   return found;
 }

@@ -1,5 +1,15 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { type KeptEntry, type LogEntry, type LogHead, signHead, type TicketQuery } from '@concordat/audit-log';
+import {
+  type DamagedRange,
+  describeRange,
+  limitRanges,
+  rangesSince,
+  type KeptEntry,
+  type LogEntry,
+  type LogHead,
+  signHead,
+  type TicketQuery,
+} from '@concordat/audit-log';
 import { ENTRY_PROOF_FORMAT, epochChainToJson, LOG_FORMAT } from '@concordat/client/internal';
 import { type Signed, signValue } from '@concordat/guards';
 import { DAY_MS, toHex, type Epochs } from '@concordat/protocol';
@@ -13,7 +23,14 @@ import { credentialsOf } from './credentials';
 import { countGaps, searchEntries } from './entry-search';
 import { checkNames, namesForList } from './list-names';
 import { listTimes } from './list-times';
+import { readPage } from './read-page';
 import { searchTickets } from './ticket-search';
+
+/** Why a logger does not log. */
+export interface Stoppage {
+  readonly status: 'damaged' | 'deaf' | 'unappointed' | 'full' | 'behind';
+  readonly reason: string;
+}
 
 /** The parts of the memory logger that the API handlers use. */
 export interface LoggerPort {
@@ -39,7 +56,7 @@ export interface LoggerPort {
   readonly damage: string | undefined;
   readonly witnessed: WitnessedHead | undefined;
   readonly sequence: number;
-  readonly isConnected: boolean;
+  readonly stoppage: Stoppage | undefined;
   /** The reason why the log's copy in JetStream is missing, or undefined if the copy is complete. */
   readonly copyMissing: string | undefined;
   /**
@@ -48,7 +65,7 @@ export interface LoggerPort {
   verify(): Promise<string | undefined>;
 }
 
-type LogPage = Extract<AnswerOf<'list_log_entries'>, { entries: unknown }>;
+type LogPage = Pick<AnswerOf<'export_log'>, 'format' | 'swarm_id' | 'log' | 'from' | 'entries' | 'next'>;
 
 /** Creates the handlers of the memory logger's API. */
 export function loggerHandlers(logger: LoggerPort): HandlersOf<'memory-logger'> {
@@ -72,12 +89,14 @@ export class LogApi {
 
   /** Returns the log's health, size and Merkle root, and the latest log head that the members have ordered. */
   status(): AnswerOf<'get_log_status'> {
-    const { identity, files, damage, witnessed, sequence, isConnected, copyMissing, retention } = this.logger;
+    const { identity, files, damage, witnessed, sequence, stoppage, copyMissing, retention } = this.logger;
     const size = files?.durableSize ?? 0;
     return {
       ...{ log: this.logger.logName, swarm_id: identity.swarmId },
-      status: damage !== undefined ? 'damaged' : isConnected ? 'healthy' : 'deaf',
+      status: damage !== undefined ? 'damaged' : (stoppage?.status ?? 'healthy'),
       damage: damage ?? null,
+      damaged_ranges: limitRanges(files?.damagedRanges ?? []),
+      not_logging_because: stoppage?.reason ?? null,
       size,
       oldest: files?.chain.tree.base.size ?? 0,
       root: files === undefined ? null : toHex(files.chain.tree.root(size)),
@@ -104,15 +123,25 @@ export class LogApi {
     if (kept) {
       const found = withinPage(await this.files.readArchived(from ?? 0, limit));
       const sizes = new Set(found.map(({ size }) => size));
-      return { kept: found, receipts: archive.receipts.filter(({ value }) => sizes.has(value.size)) };
+      return {
+        kept: found,
+        receipts: archive.receipts.filter(({ value }) => sizes.has(value.size)),
+        ...this.damageSince(),
+      };
     }
-    return this.page(from ?? Math.max(this.oldest, durableSize - limit), limit);
+    const page = await this.page(from ?? Math.max(this.oldest, durableSize - limit), limit);
+    return { ...page, entries: page.entries.filter((entry) => 'event' in entry), ...this.damageSince() };
   }
 
   /** Returns the newest entries that match a query, from the files and the archive. */
   async search({ before, limit, ...query }: InputOf<'search_log'>): Promise<AnswerOf<'search_log'>> {
     const found = await searchEntries(this.files, query, { before, limit, bytesMax: PAGE_BYTES_MAX });
-    return { log: this.logger.logName, ...found, gaps: await countGaps(this.files, query) };
+    return {
+      log: this.logger.logName,
+      ...found,
+      gaps: await countGaps(this.files, query),
+      ...this.damageSince(query.since),
+    };
   }
 
   /**
@@ -121,9 +150,13 @@ export class LogApi {
    */
   async export({ from, limit }: InputOf<'export_log'>): Promise<AnswerOf<'export_log'>> {
     const page = await this.page(from ?? this.oldest, limit);
+    const head = this.headAt(page.from + page.entries.length);
+    const { damaged_ranges: ranges } = this.damageSince();
+    const { swarmId, signer } = this.logger.identity;
     return {
       ...page,
-      head: this.headAt(page.from + page.entries.length),
+      head,
+      ...(head && ranges && { damage: signValue('log-damage', swarmId, { root: head.value.root, ranges }, signer) }),
       ...credentialsOf(this.logger.identity, page.next === null ? this.logger.epochs : undefined),
       receipts: this.files.archive.receipts.slice(-RECENT_RECEIPTS),
       archived: this.files.archive.usage.count,
@@ -142,6 +175,7 @@ export class LogApi {
     const { identity, epochs } = this.logger;
     const { swarmId, genesis, signer } = identity;
     const query = terms as TicketQuery;
+    this.checkWitnessed();
     const isFirst = from === 0;
     const membersNames = async (): Promise<readonly string[]> => (await this.logger.membersNames?.()) ?? [];
     const [coverage, names] = await Promise.all([
@@ -173,6 +207,7 @@ export class LogApi {
       next,
       indexes,
       ...caveats,
+      ...this.damageSince(query.since),
     };
     return {
       head,
@@ -223,6 +258,13 @@ export class LogApi {
     const [kept] = await files.readArchived(index, 1, size).catch((error: unknown) => {
       throw error instanceof RangeError ? unknown('size', error.message) : error;
     });
+    const damaged = files.damagedRanges.find(({ from, through }) => from <= index && index <= through);
+    if (kept?.index !== index && damaged !== undefined)
+      throw new ApiError(
+        503,
+        'LOG_DAMAGED',
+        `the audit log is damaged: the logger cannot read ${describeRange(damaged)}`,
+      );
     if (kept?.index !== index) throw unknown('index', `entry ${index}`);
     return { entry: kept.entry, path: [...kept.path] };
   }
@@ -231,6 +273,19 @@ export class LogApi {
     const { files, damage } = this.logger;
     if (files !== undefined) return files;
     throw new ApiError(503, 'LOG_DAMAGED', `the audit log is damaged: ${damage ?? ''}`);
+  }
+
+  /** Throws an ApiError if the log contradicts the members' head. Its ranges then do not state all that it lacks. */
+  private checkWitnessed(): void {
+    const { stoppage } = this.logger;
+    if (stoppage?.status === 'damaged')
+      throw new ApiError(503, 'LOG_DAMAGED', `the audit log is damaged: ${stoppage.reason}`);
+  }
+
+  /** Returns the field that states the damaged ranges, if there are any. Call it after reading, which may find more. */
+  private damageSince(since?: number): { damaged_ranges?: DamagedRange[] } {
+    const ranges = limitRanges(rangesSince(this.files.damagedRanges, since));
+    return ranges.length === 0 ? {} : { damaged_ranges: ranges };
   }
 
   private get oldest(): number {
@@ -268,11 +323,12 @@ export class LogApi {
         size,
       });
     const { swarmId } = this.logger.identity;
-    const texts = await this.files.read(from, limit, PAGE_BYTES_MAX);
-    const end = from + texts.length;
+    const entries = await readPage(this.files, from, Math.min(from + limit, size), PAGE_BYTES_MAX);
+    if (from < this.oldest) throw unknown('from', `entry ${from}`);
+    const end = from + entries.length;
     return {
       ...{ format: LOG_FORMAT, swarm_id: swarmId, log: this.logger.logName, from },
-      entries: texts.map((text) => JSON.parse(text) as LogEntry),
+      entries,
       next: end < this.files.durableSize ? end : null,
     };
   }

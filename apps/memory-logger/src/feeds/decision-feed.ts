@@ -11,6 +11,7 @@ import { errorMessage, type Digest, type Sequence } from '@concordat/protocol';
 import { recordedRequest } from '@concordat/shared-state';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
+import { Backlog } from '../log/backlog';
 
 /** The log's position in the sequence of the members' decisions. */
 export interface FeedPosition {
@@ -66,6 +67,7 @@ const MISSING_TIMEOUT_MS = 30_000;
  * which would require another head, without end.
  */
 export class DecisionFeed {
+  readonly backlog: Backlog;
   private next: number;
   private time: number;
   private done: number;
@@ -84,6 +86,7 @@ export class DecisionFeed {
   ) {
     ({ next: this.next, time: this.time } = position);
     this.done = this.next - 1;
+    this.backlog = new Backlog(options.monotonicMs);
   }
 
   /** The highest sequence up to which all decisions are logged on disk. */
@@ -111,6 +114,7 @@ export class DecisionFeed {
       this.executed = answer.executed;
       if (answer.decisions.length > 0) await this.verifyAndLog(answer);
       else if (answer.executed >= this.next) await this.askAllMembers();
+      this.backlog.update(answer.executed, this.done);
     } catch (error) {
       this.limit = PAGE.min;
       this.options.onFailed(errorMessage(error));

@@ -57,7 +57,7 @@ export class Pruner {
     this.unreported.add(entryClass);
   };
 
-  /** Resolves with true if files were pruned. Rejects with a LogDamage or a StorageFailure. */
+  /** Resolves with true if files were pruned. Rejects with a StorageFailure. */
   async prune({ log, witnessed, now, logTime }: LogState): Promise<boolean> {
     const { identity, files, logger } = this.options;
     const { ageMaxMs, criticalAgeMaxMs, auditAgeMaxMs, ...sizes } = this.bounds;

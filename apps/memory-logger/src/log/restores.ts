@@ -21,6 +21,9 @@ export interface RestoresOptions {
 /** Before protocol 3, members need an appointment for the name of a restored log. This file contains it. */
 const APPOINTMENT = 'restore-appointment.json';
 
+/** The bookmark with the number of restores, for the case that the entry of the last one is damaged. */
+const COUNT = 'restores';
+
 /** Tracks how often the log was restored with a gap, and records a new gap after an import (Spec §12.7). */
 export class Restores {
   private restores = 0;
@@ -54,7 +57,9 @@ export class Restores {
     const { files } = this.options;
     const gap = await newestFinding(files, 0, restoreGapIn);
     const pruned = files.archive.receipts.at(-1)?.value.log ?? '';
-    this.restores = gap === undefined ? parseLogName(pruned).restores : parseLogName(gap.log).restores + 1;
+    const logged = gap === undefined ? parseLogName(pruned).restores : parseLogName(gap.log).restores + 1;
+    this.restores = Math.max(logged, files.damagedRanges.length > 0 ? Number((await files.bookmark(COUNT)) ?? 0) : 0);
+    if (this.restores > 0) await files.setBookmark(String(this.restores), COUNT);
     this.imported = await isImported(files);
   }
 
@@ -69,6 +74,7 @@ export class Restores {
       return `the imported log lacks witnessed entries. To continue it with a gap, run: concordat guard appoint --role memory-logger --node-id ${name} --public-key=${toBase64Url(identity.signer.publicKey)} --until DATE --out ${join(folder, APPOINTMENT)}`;
     for (const head of lost) files.append(restoreEvent(head), now(), true);
     await files.flush();
+    await files.setBookmark(String(restores), COUNT);
     this.restores = restores;
     this.imported = false;
     return undefined;

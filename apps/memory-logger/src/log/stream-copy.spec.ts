@@ -9,6 +9,7 @@ const texts = [1, 2, 3].map((at) => chain.append({ kind: 'gap', from: at, throug
 const files = {
   ...{ chain, durableSize: texts.length },
   read: (from: number, limit: number) => Promise.resolve(texts.slice(from, from + limit)),
+  nextIntact: (index: number) => index,
 };
 
 /**

@@ -8,7 +8,7 @@ import { type AuditLogFiles } from '@concordat/storage';
 export interface StreamCopyOptions {
   readonly identity: Pick<GuardIdentity, 'nodeId' | 'genesis'>;
   readonly bus: Pick<NatsBus, 'connection' | 'stats' | 'status'>;
-  readonly files: Pick<AuditLogFiles, 'read' | 'durableSize' | 'chain' | 'archive'>;
+  readonly files: Pick<AuditLogFiles, 'read' | 'nextIntact' | 'durableSize' | 'chain' | 'archive'>;
   readonly ageMaxMs: number;
   readonly criticalAgeMaxMs: number;
   readonly bytesMax: number;
@@ -87,7 +87,9 @@ export class StreamCopy {
     }
     while (this.next < files.durableSize) {
       const texts = await files.read(this.next, PAGE);
-      if (texts.length === 0) return;
+      const intact = files.nextIntact(this.next);
+      if (texts.length === 0 && intact === this.next) return;
+      if (texts.length === 0) this.next = intact;
       for (const text of texts) {
         await this.publish(copies, text, false);
         this.next++;

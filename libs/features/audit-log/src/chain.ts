@@ -1,5 +1,5 @@
 import { ShapeError } from '@concordat/guards';
-import { toHex, type Hash } from '@concordat/protocol';
+import { fromHex, toHex, type Hash } from '@concordat/protocol';
 import { ENTRY_BYTES_MAX, entryLeaf, entryShape, entryText, NO_ENTRY, type LogEntry, type LogEvent } from './entry';
 import { LogTree, type TreeBase } from './log-tree';
 
@@ -56,6 +56,11 @@ export class LogChain {
    */
   adopt(text: string): void {
     this.last = toHex(this.tree.append(entryLeaf(text)));
+  }
+
+  /** Appends a damaged entry, given its hex leaf hash. */
+  skip(leaf: string): void {
+    this.last = toHex(this.tree.appendHash(fromHex(leaf)));
   }
 
   /**

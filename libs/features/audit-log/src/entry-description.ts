@@ -1,5 +1,7 @@
+import { damageIn, describeRange } from './damage';
 import { fieldsOf } from './entry-class';
 import { responseIn, threatIn } from './guard-notes';
+import { isoTime } from './iso-time';
 import { lostHeadIn } from './restore-gap';
 import { type TicketNote, ticketNoteIn } from './ticket-note';
 
@@ -40,7 +42,7 @@ function describeTicketNote(note: TicketNote, clients: Names, describeChange: De
   }
   if (note.about === 'arguments') return { about: 'ticket', what: `part ${note.part} of the arguments of ${note.id}` };
   if (note.about === 'deleted')
-    return { about: 'retention', what: `finished tickets from before ${new Date(note.before).toJSON()} were deleted` };
+    return { about: 'retention', what: `finished tickets from before ${isoTime(note.before)} were deleted` };
   if (note.about === 'lost')
     return {
       about: 'gap',
@@ -97,6 +99,9 @@ export function describeEvent(
       about: 'gap',
       what: `restored from an export that ends here; the members had witnessed ${lost.size} entries of ${lost.log}`,
     };
+  const damage = damageIn(event);
+  if (damage !== undefined)
+    return { about: 'gap', what: `the logger found that it cannot read ${describeRange(damage)}` };
   const onTickets = ticketNoteIn(event);
   if (onTickets !== undefined) return describeTicketNote(onTickets, { ...clients, ...onTickets.names }, describeChange);
   const threat = threatIn(event);

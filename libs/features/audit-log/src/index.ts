@@ -1,6 +1,19 @@
 export { agreedHeadsOf } from './agreed-head';
 export { ArchiveProver } from './archive-prover';
 export { FIRST, isChainError, LogChain, readEntry, type ChainBase, type ChainError } from './chain';
+export {
+  type DamagedRange,
+  damageEvent,
+  type DamageStatement,
+  describeRange,
+  isCovered,
+  limitRanges,
+  mergeRanges,
+  type Placeholder,
+  placeholderIn,
+  rangesSince,
+  signedDamage,
+} from './damage';
 export { type LogEntry, type LogEvent } from './entry';
 export { classOf, ENTRY_CLASSES, type EntryClass, Repetitions } from './entry-class';
 export {

@@ -99,7 +99,11 @@ export class LogTree {
 
   /** Appends a leaf and returns its hash. */
   append(leaf: Uint8Array): Uint8Array {
-    const hashed = leafHash(this.hash, leaf);
+    return this.appendHash(leafHash(this.hash, leaf));
+  }
+
+  /** Appends a leaf of which only the hash is known, and returns that hash. */
+  appendHash(hashed: Uint8Array): Uint8Array {
     let [node, index, width] = [hashed, this.count, 1];
     this.levelOf(width).hashes.push(node);
     while (index % 2 === 1) {

@@ -41,12 +41,22 @@ export function restoreGapIn(text: string): RestoreGap | undefined {
 
 /**
  * Verifies that a log records one gap for each restore that its name states, and returns an error message if it does
- * not. The oldest records may be missing only if the log was pruned.
+ * not. The oldest records may be missing only if the log was pruned, and any others only if it is damaged.
  */
-export function validateGaps(log: string, gaps: readonly RestoreGap[], isPruned: boolean): string | undefined {
+export function validateGaps(
+  log: string,
+  gaps: readonly RestoreGap[],
+  isPruned: boolean,
+  isDamaged = false,
+): string | undefined {
   const { logger, restores } = parseLogName(log);
   const missing = restores - gaps.length;
   const isInOrder = missing >= 0 && gaps.every((gap, at) => gap.log === logName({ logger, restores: missing + at }));
+  const counts = gaps.map((gap) => parseLogName(gap.log).restores);
+  const isSubset = gaps.every(
+    (gap, at) => parseLogName(gap.log).logger === logger && (counts[at] ?? 0) < (counts[at + 1] ?? restores),
+  );
+  if (isDamaged && isSubset) return undefined;
   if (isInOrder && (missing === 0 || isPruned)) return undefined;
   return `the gaps that the log records do not match its name ${log}`;
 }

@@ -1,4 +1,5 @@
 import { flag, hex, integer, listOf, recordWith, type Shaped, signedShape, text } from '@concordat/guards';
+import { damagedRangesShape } from './damage';
 import { queryShape } from './ticket-query';
 
 /** A list has the known names only if there are at most this many. */
@@ -16,6 +17,8 @@ const pageShape = recordWith(
     indexes: listOf(integer(0), 65_536),
   },
   {
+    /** The entries that the logger could not read, and that may be from the period. */
+    damaged_ranges: damagedRangesShape,
     /** The logger had not caught up with the members. */
     behind: flag,
     /** The period starts before this time, until which a release before 0.5.0 wrote the log. */

@@ -1,5 +1,6 @@
 import { toHex, type Hash } from '@concordat/protocol';
 import { FIRST, isChainError, LogChain, type ChainBase, type ChainError } from './chain';
+import type { Placeholder } from './damage';
 import type { LogHead } from './head';
 
 /** The result of verifying a log. */
@@ -43,8 +44,11 @@ export class ChainVerifier {
     this.chain = new LogChain(hash, base);
   }
 
-  /** Verifies the next entry. After an error, the log is invalid and the verifier must not be used again. */
-  add(text: string): ChainError | undefined {
+  /**
+   * Verifies the next entry, or the position of its placeholder. After an error, the log is invalid and the verifier
+   * must not be used again.
+   */
+  add(item: string | Placeholder): ChainError | undefined {
     const { chain } = this;
     if (chain.size - chain.tree.base.size === HASHES_MAX) {
       const reached = this.heads.filter(({ size }) => size <= chain.size);
@@ -52,8 +56,14 @@ export class ChainVerifier {
       if (mismatch !== undefined) return mismatch;
       chain.tree.forget(chain.size);
     }
-    const taken = chain.take(text);
-    return isChainError(taken) ? taken : undefined;
+    if (typeof item === 'string') {
+      const taken = chain.take(item);
+      return isChainError(taken) ? taken : undefined;
+    }
+    if (item.index !== chain.size)
+      return { index: chain.size, reason: `found entry ${String(item.index)} at this position` };
+    chain.skip(item.damaged);
+    return undefined;
   }
 
   /** Returns the verdict. `last` is a further head, which the caller requires to have the size of the log. */

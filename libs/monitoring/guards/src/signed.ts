@@ -28,7 +28,7 @@ export interface Signed<T> {
 }
 
 /** The domain separation labels. A signature for one purpose is never valid for another. */
-export type Purpose = 'appointment' | 'note' | 'log-head' | 'log-pruning' | 'log-tickets' | 'succession';
+export type Purpose = 'appointment' | 'note' | 'log-head' | 'log-pruning' | 'log-tickets' | 'log-damage' | 'succession';
 
 /** Returns the bytes to sign: the purpose, the swarm id, and the value as canonical JSON (RFC 8785). */
 export const signingBytes = (purpose: Purpose, swarmId: Digest, value: unknown): Uint8Array =>

@@ -159,7 +159,7 @@ export const ERRORS = {
   DEMO_FAILED: [503, 'The demonstration ran for more than 60 s, or failed.'],
   INDEX_DAMAGED: [503, "The member's index of decisions is corrupt. Try another member, or restart this one."],
   LEAVING: [503, 'The member is shutting down and did not accept the request. Try another member.'],
-  LOG_DAMAGED: [503, 'The audit log was modified or corrupted, so the memory logger does not serve it.'],
+  LOG_DAMAGED: [503, 'The requested entry is damaged, or the whole audit log is. See `concordat status`.'],
   NO_CONTROL: [503, '`concordat up` did not respond to the live page.'],
   NO_MEMBER: [503, 'No member responded to the live page.'],
   NO_QUORUM: [503, 'The member cannot reach a quorum and did not accept the request. Try another member.'],

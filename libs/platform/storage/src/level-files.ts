@@ -11,13 +11,13 @@ const LOG_BLOCK_BYTES = 32_768;
 const LOG_HEADER_BYTES = 7;
 const FRAGMENTS = { full: 1, first: 2, middle: 3, last: 4 } as const;
 /** The size of the trailer after each table block: the compression type and the checksum. */
-const TRAILER_BYTES = 5;
-const FOOTER_BYTES = 48;
+export const TRAILER_BYTES = 5;
+export const FOOTER_BYTES = 48;
 /** The tags of the manifest fields that need special handling: those that are not plain numbers, and the log number. */
 const TAGS = { comparator: 1, log: 2, compaction: 5, oldTable: 6, newTable: 7 } as const;
 const TABLE_MAGIC = '57fb808b247547db';
 
-const u32 = (bytes: Uint8Array, at: number): number =>
+export const u32 = (bytes: Uint8Array, at: number): number =>
   ((bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24)) >>> 0;
 
 /**
@@ -74,7 +74,7 @@ function scanLog(bytes: Uint8Array): LogScan {
 }
 
 /** Reads LevelDB's varints and length-prefixed strings. */
-class VariableReader {
+export class VariableReader {
   private at = 0;
 
   constructor(private readonly bytes: Uint8Array) {}
@@ -93,8 +93,12 @@ class VariableReader {
   }
 
   skip(): void {
-    const length = this.number();
+    this.take(this.number());
+  }
+
+  take(length: number): Uint8Array {
     this.at += length;
+    return this.bytes.subarray(this.at - length, this.at);
   }
 }
 
@@ -152,7 +156,8 @@ function isTableIntact(bytes: Uint8Array): boolean {
   return blocks.slice(-2).every(([offset, length]) => footer.number() === offset && footer.number() === length);
 }
 
-function findTrailer(bytes: Uint8Array, start: number, end: number): number | undefined {
+/** Returns the end of the block that begins at `start`, or undefined if its checksum is not found before `end`. */
+export function findTrailer(bytes: Uint8Array, start: number, end: number): number | undefined {
   let [crc, summed] = [0, start];
   for (let at = start; at <= end - TRAILER_BYTES; at++) {
     // A trailer starts with the compression type: 0 for none, 1 for Snappy.

@@ -101,6 +101,18 @@ export async function openLevel(location: string, cacheBytes: number, dataFolder
 }
 
 /**
+ * Like `openLevel`, but leaves a damaged database unopened, so that its records can be salvaged. LevelDB would drop
+ * damaged log records, and delete the tables that a damaged manifest no longer lists.
+ */
+export async function openIntactLevel(location: string, cacheBytes: number, dataFolder: string): Promise<Level> {
+  loadLevelBinding();
+  const { damage } = await inspectLevel(location);
+  if (damage === undefined) return open(location, cacheBytes, dataFolder);
+  await assertNotInUse(location, dataFolder);
+  throw new StorageCorruption(location, 0, damage);
+}
+
+/**
  * Like `openLevel`, for data that can be rebuilt. Empties the database if it is damaged or if `isStale` is true, and
  * reports the reason in `damage`. Rejects with a FolderInUse or a StorageFailure.
  */

@@ -68,7 +68,7 @@ describe('durable storage on macOS', () => {
   });
 
   it("a write to the audit log's archive fails if flushing the drive's cache fails", async () => {
-    const archive = await LogArchive.open(temporaryFolder());
+    const archive = await LogArchive.open(temporaryFolder(), () => new Uint8Array(32));
     simulate('darwin');
     onFullSync(() => Promise.reject(new Error('EIO')));
     await expect(archive.begin()).rejects.toMatchObject({ name: 'StorageFailure' });

@@ -6,6 +6,7 @@ import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { dayOrTime } from '../../arguments/time';
 import { reportedNamesIn } from '../../clients/shown-names';
+import { damageWarnings, warnOfLoggerState } from '../../log/damage-text';
 import { describeEntry, type UnverifiedEntry } from '../../log/entry-description';
 import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entries';
 import { apiOf } from '../../member-api';
@@ -72,6 +73,7 @@ async function tail({ limit, all, archive, ...options }: TailOptions, session: S
   const newest = all === true ? newestOf : newestDistinct;
   const page = await (archive === true ? newestArchived : newest)(api, limit);
   session.output.result(page, await tableOf(page.entries, session, all));
+  await warnOfLoggerState(api, session.output);
   return EXIT.done;
 }
 
@@ -85,5 +87,6 @@ async function search(options: SearchOptions, session: Session): Promise<ExitCod
   output.result(page, () => (page.entries.length === 0 ? 'No entry matches.' : table()));
   if (page.next !== null) output.warning(`older entries match too: add --before ${page.next}.`);
   if (page.gaps > 0) output.warning('the log may lack tickets or changes of this period: see --kind gap.');
+  for (const warning of damageWarnings(page.damaged_ranges)) output.warning(warning);
   return EXIT.done;
 }

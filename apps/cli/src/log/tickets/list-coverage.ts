@@ -7,7 +7,7 @@ export interface ListCoverage {
   readonly made_at: number | null;
   /** The first millisecond that the list does not cover. Null for a list of release 0.5.0, which does not state it. */
   readonly covers_until: number | null;
-  /** True if the requested period has an end, and the list covers all of it. */
+  /** True if the requested period has an end, and the list covers all of it without damaged entries. */
   readonly covers_period: boolean;
 }
 
@@ -22,7 +22,8 @@ export function coverageOf(list: CheckedList): ListCoverage {
   if (stated === undefined) return { made_at: madeAt, covers_until: null, covers_period: false };
   const { since = 0, until = Infinity } = requestedPeriod(list);
   const end = Math.min(stated, query.until ?? Infinity);
-  return { made_at: madeAt, covers_until: end, covers_period: since >= (query.since ?? 0) && until <= end };
+  const isCovered = since >= (query.since ?? 0) && until <= end && list.damaged_ranges === undefined;
+  return { made_at: madeAt, covers_until: end, covers_period: isCovered };
 }
 
 function whyItEnds({ query, made_at: madeAt, behind }: CheckedList, end: number): string {

@@ -1,6 +1,7 @@
 import { type LogEntry, ticketNoteIn, type TicketQuery } from '@concordat/audit-log';
 import { type ListedTicket } from '@concordat/client/internal';
 import { cellText, renderFields } from '@concordat/tooling';
+import { damageWarnings } from '../damage-text';
 import { describeEntry } from '../entry-description';
 import { coverageOf, coverageWarnings, timeText } from './list-coverage';
 import { type CheckedList } from './ticket-list';
@@ -47,6 +48,7 @@ export function listWarnings(list: CheckedList, isStored = false): string[] {
     .slice(0, GAPS_SHOWN)
     .map((gap) => `the log has a gap before ${timeText(gap.at)}: ${cellText(describeEntry(gap).what)}.`);
   if (missed.length > GAPS_SHOWN) warnings.push(`the log has ${missed.length} gaps in total: --json shows all.`);
+  warnings.push(...damageWarnings(list.damaged_ranges));
   if (before > 0)
     warnings.push(
       `the logger has deleted tickets from before ${timeText(before)}, because of AUDIT_RETENTION_DAYS or ARCHIVE_MEBIBYTES_MAX.`,
@@ -84,6 +86,8 @@ export function listVerdict(list: CheckedList): object {
 
 function headline(list: CheckedList): string {
   const { covers_until: end, covers_period: isCovered } = coverageOf(list);
+  if (list.damaged_ranges !== undefined)
+    return 'The list of tickets is valid, but incomplete: damaged entries leave a gap.';
   if (end === null || isCovered) return 'The list of tickets is valid.';
   return end === 0
     ? 'The list of tickets is valid, but may be incomplete.'

@@ -47,8 +47,10 @@ async function firstPage(
 
 /** Yields a logger's list. The consumer must verify each value before it takes the next. Rejects with a CliError. */
 export async function* fetchedValues(api: HttpApi, query: TicketQuery, isExport = false): AsyncGenerator {
-  const { size, audit_retention_days: days, damage } = await withRetries(() => api.call('get_log_status'));
-  if (damage !== null) throw new CliError(EXIT.no, 'LOG_DAMAGED', `the audit log is damaged: ${damage}.`);
+  const status = await withRetries(() => api.call('get_log_status'));
+  const { size, audit_retention_days: days, damage, damaged_ranges: ranges = [] } = status;
+  if (damage !== null && ranges.length === 0)
+    throw new CliError(EXIT.no, 'LOG_DAMAGED', `the audit log is damaged: ${damage}.`);
   if (days === undefined) throw usageError(`${api.server} cannot list tickets: upgrade that memory logger to 0.5.0.`);
   if (size === 0) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
   const needsNames = isExport || (query.approver ?? query.agent) !== undefined;

@@ -1,4 +1,12 @@
-import { type LogEntry, namesIn, summaryOf, type TicketQuery, timeProvenBy } from '@concordat/audit-log';
+import {
+  type LogEntry,
+  namesIn,
+  placeholderIn,
+  rangesSince,
+  summaryOf,
+  type TicketQuery,
+  timeProvenBy,
+} from '@concordat/audit-log';
 import { type ListedTicket, LoggedTickets, provenEpochs } from '@concordat/client/internal';
 import { namedOperators } from '@concordat/protocol';
 import { primitivesOf } from '@concordat/tooling';
@@ -22,6 +30,7 @@ export function ticketsInLog(
   const names = new Set(epochs.all.flatMap(({ table }) => namedOperators(table)).map(({ name }) => `operator:${name}`));
   let coversUntil = 0;
   for (const item of check.verified(items)) {
+    if (typeof item === 'string' && placeholderIn(item) !== undefined) continue;
     const entry = JSON.parse(typeof item === 'string' ? item : item.entry) as LogEntry;
     const ticket = tickets.add(entry, query);
     if (ticket !== undefined) take(ticket, query);
@@ -29,9 +38,11 @@ export function ticketsInLog(
     coversUntil = Math.max(coversUntil, timeProvenBy(summaryOf(entry)));
   }
   const oldest = header.receipts.at(-1)?.value.size;
+  const damaged = rangesSince(header.damage?.value.ranges ?? [], query.since);
   return {
     ...tickets.proofFor(header.head.value, query),
     covers_until: coversUntil,
+    ...(damaged.length > 0 && { damaged_ranges: damaged }),
     ...(oldest !== undefined && { oldest }),
     known: { names, areAll: true },
   };

@@ -1,5 +1,7 @@
 import {
+  type DamageStatement,
   type KeptEntry,
+  type Placeholder,
   type LogEntry,
   type LogHead,
   type PruningReceipt,
@@ -63,13 +65,28 @@ export const WITNESSES = topic('Audit log', ['member'], {
 });
 
 const archived = added('0.4.0', whole, 'The number of entries in the archive, which `kept` lists.');
+const damagedRanges = added(
+  '0.6.0',
+  z.array(
+    z.object({
+      from: whole,
+      through: whole,
+      since: whole.exactOptional().describe('The time of the intact entry before the range.'),
+      until: whole.exactOptional().describe('The time of the intact entry after the range.'),
+      accepted: yesNo.describe('True if an operator has accepted the loss with an import.'),
+    }),
+  ),
+  'The indexes of the entries that the logger can no longer read, with both ends included (specification, 12.11).',
+);
 const status = z.object({
   log: text,
   swarm_id: text,
-  status: openEnum(['healthy', 'deaf', 'damaged']).describe(
+  status: openEnum(['healthy', 'deaf', 'damaged', 'unappointed', 'full', 'behind']).describe(
     '`deaf` means that the memory logger cannot reach the broker.',
   ),
   damage: text.nullable(),
+  damaged_ranges: damagedRanges,
+  not_logging_because: added('0.6.0', text.nullable(), 'Why the logger does not log. Null if it keeps up.'),
   size: whole,
   oldest: whole.describe('The index of the oldest entry that has not been pruned.'),
   root: text.nullable(),
@@ -113,6 +130,7 @@ const page = z.object({
   next: whole.nullable().describe('Pass this as `from` to get the next page. Null on the last page.'),
 });
 const kept = z.object({ kept: z.array(specified<KeptEntry>('12.6')), receipts });
+const damage = { damaged_ranges: damagedRanges };
 const ofPage = fields({ from: integer(0).optional(), limit: limit(256), kept: flag });
 const term = anyText.max(512, 'must have at most 512 characters').optional();
 const period = {
@@ -139,7 +157,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     verb: 'log.entries',
     request: ofPage,
     example: { limit: 20 },
-    answer: named('LogPage', z.union([page, kept])),
+    answer: named('LogPage', z.union([page.extend(damage), kept.extend(damage)])),
     errors: [...errors, 'FUTURE_CURSOR'],
   },
   search_log: {
@@ -168,6 +186,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
         entries: z.array(entry),
         next: whole.nullable().describe('Pass this as `before` to get older entries. Null on the last page.'),
         gaps: whole.describe('The number of entries which say that tickets or changes of the period may be missing.'),
+        ...damage,
       }),
     ),
     errors,
@@ -180,7 +199,22 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     verb: 'log.export',
     request: ofPage,
     example: { from: 0 },
-    answer: named('LogExport', page.extend({ entries: z.array(unchecked(entry)), ...signedHead, receipts, archived })),
+    answer: named(
+      'LogExport',
+      page.extend({
+        entries: z.array(
+          unchecked(z.union([entry, specified<Placeholder>('12.11', { damaged: digest, index: whole })])),
+        ),
+        ...signedHead,
+        receipts,
+        archived,
+        damage: added(
+          '0.6.0',
+          unchecked(specified<Signed<DamageStatement>>('12.11')),
+          'The damaged ranges, if there are any.',
+        ),
+      }),
+    ),
     errors: [...errors, 'FUTURE_CURSOR'],
   },
   list_log_tickets: {

@@ -79,8 +79,8 @@ export class ArchiveCatalog {
 
   delete(items: readonly CatalogItem[]): void {
     const deleted = new Set(items);
+    for (const item of this.items) if (deleted.has(item)) this.total -= item.bytes;
     this.items = this.items.filter((item) => !deleted.has(item));
-    for (const { bytes } of deleted) this.total -= bytes;
   }
 
   /** Returns the first `limit` matching entries of a range, in the range's order. */

@@ -7,10 +7,11 @@ import {
   LogChain,
   openTicketsAfter,
   pruningReceipt,
-  readEntry,
   Repetitions,
   summaryOf,
   type ChainBase,
+  type DamagedRange,
+  type Placeholder,
   type EntryClass,
   type EntrySummary,
   type LogEntry,
@@ -19,19 +20,22 @@ import {
   type PruningReceipt,
 } from '@concordat/audit-log';
 import type { KeySigner, Signed } from '@concordat/guards';
-import { equalBytes, leafHash, toHex, utf8Bytes, utf8Text, type Digest, type Hash } from '@concordat/protocol';
+import { toHex, utf8Bytes, utf8Text, type Digest, type Hash } from '@concordat/protocol';
 import { Coalesced } from '../coalesced';
-import { BufferFull, StorageCorruption, StorageFailure } from '../errors';
-import { FailureLatch, writeAll } from '../failure-latch';
-import { untilSynced, type FileSystem, type StorageFile } from '../file-system';
+import { BufferFull } from '../errors';
+import type { FileSystem } from '../file-system';
 import { nodeFileSystem } from '../node-file-system';
-import { listSegments, segmentName } from '../segment-names';
 import { hasExpired, type RetentionLimits } from './archive-catalog';
-import { type DeletionObserver, LogArchive } from './log-archive';
+import { DamageRecord } from './damage-record';
+import { EntryFiles } from './entry-files';
+import { readInventory } from './inventory';
+import { listFiles, loadSegments } from './load-segments';
+import type { DeletionObserver, LogArchive } from './log-archive';
 import { verifyBookmark, encodeBookmark } from './log-bookmark';
+import { LogFolder } from './log-folder';
 import { LogIndex } from './log-index';
-import { encodeLine } from './log-line';
-import { lineBytes, loadSegment, LogDamage, LogSegment } from './log-segment';
+import { LogDamage } from './log-segment';
+import { openArchive } from './open-archive';
 
 /** The location and limits of an audit log. */
 export interface AuditLogOptions {
@@ -44,6 +48,8 @@ export interface AuditLogOptions {
   readonly segmentBytesMax?: number;
   /** Default: the operating system's file system. The archive is a LevelDB and does not use this option. */
   readonly fileSystem?: FileSystem;
+  /** End the log before the first entry whose hash is lost, instead of rejecting with a LogDamage. */
+  readonly mayCut?: boolean;
 }
 
 /** The rules that determine which entries may be pruned. */
@@ -62,7 +68,6 @@ export interface PruningSigner {
   readonly now: number;
 }
 
-const PREFIX = 'entries';
 const PENDING_MAX = 65_536;
 const READ_BYTES = 1 << 20;
 /** One pruning ends after this many bytes of files, because it holds the entries to archive in memory. */
@@ -77,51 +82,43 @@ const RECEIPTS_MAX = 256;
  */
 export class AuditLogFiles {
   readonly index: LogIndex = new LogIndex(this);
-  private readonly latch = new FailureLatch();
   private readonly flushing = new Coalesced(() => this.write());
   private readonly repetitions = new Repetitions();
-  private pending: { readonly text: string; readonly previous: string }[] = [];
-  private file: StorageFile | undefined;
-  private durable: number;
-  /** A counter that selects the file that `check` verifies next. */
-  private checked = 0;
+  /** The texts for the next write. A damaged entry of an imported log has none. */
+  private pending: (string | undefined)[] = [];
+  /** The index at which `check` continues in the archive. */
+  private checkedArchive = 0;
 
   private constructor(
-    private readonly options: Required<AuditLogOptions>,
+    private readonly folder: LogFolder,
     readonly archive: LogArchive,
     readonly chain: LogChain,
-    private segments: readonly LogSegment[],
-  ) {
-    this.durable = chain.size;
-  }
+    private readonly files: EntryFiles,
+    private readonly damage: DamageRecord,
+    /** Why `open` has rebuilt the archive, if it has. */
+    readonly rebuiltBecause: string | undefined,
+  ) {}
 
   /**
-   * Opens the log or creates it, and truncates a torn tail. Rejects with a LogDamage if the log was altered, or with a
-   * FolderInUse or a StorageFailure.
+   * Opens the log or creates it, truncates a torn tail, and finds the damaged ranges. Rejects with a LogDamage if the
+   * Merkle tree cannot be computed, or with a FolderInUse or a StorageFailure.
    */
-  static async open(input: AuditLogOptions): Promise<AuditLogFiles> {
-    const options = { segmentBytesMax: 4 << 20, fileSystem: nodeFileSystem, ...input };
-    const { folder, hash, key, fileSystem } = options;
-    fileSystem.createFolder(folder);
-    const all = listSegments(fileSystem, folder, PREFIX);
-    const archive = await LogArchive.open(folder, all[0]?.number === 1).catch((error: unknown) => {
-      throw error instanceof StorageCorruption ? new LogDamage(error.path, 0, error.reason) : error;
-    });
+  static async open(options: AuditLogOptions): Promise<AuditLogFiles> {
+    const { hash, key, segmentBytesMax = 4 << 20, fileSystem = nodeFileSystem, mayCut = false } = options;
+    const folder = new LogFolder(options.folder, fileSystem, key, hash);
+    fileSystem.createFolder(folder.path);
+    const inventory = await readInventory(folder);
+    const [first] = listFiles(folder);
+    const { archive, lost, rebuiltBecause } = await openArchive(folder, inventory, first !== 0);
     try {
-      const chain = new LogChain(hash, baseIn(archive, hash, folder));
-      const latch = new FailureLatch();
-      // Finish an interrupted pruning: delete the files that a durable pruning receipt already covers.
-      const kept = all.findIndex((_, at) => (all[at + 1]?.number ?? Infinity) > chain.size + 1);
-      const dropped = all.slice(0, Math.max(0, kept));
-      for (const { path } of dropped) latch.run(path, 'remove', () => fileSystem.remove(path));
-      const names = all.slice(dropped.length);
-      if (archive.isBegun && names.length === 0) throw new LogDamage(folder, chain.size, 'the log files are missing');
-      const segments: LogSegment[] = [];
-      for (const [at, name] of names.entries())
-        segments.push(await loadSegment(fileSystem, latch, name, at === names.length - 1, { chain, key }));
-      const log = new AuditLogFiles(options, archive, chain, segments);
-      if (!archive.isBegun) await log.begin();
-      return log;
+      const chain = new LogChain(hash, baseIn(archive, hash, folder.path));
+      if (archive.isBegun && first === undefined && !mayCut)
+        throw new LogDamage(folder.path, chain.size, 'the log files are missing');
+      const files = new EntryFiles(folder, chain, segmentBytesMax, await loadSegments(folder, chain, mayCut));
+      const damage = new DamageRecord(folder, archive, files);
+      if (!archive.isBegun) await archive.begin();
+      await damage.load(inventory, lost);
+      return new AuditLogFiles(folder, archive, chain, files, damage, rebuiltBecause);
     } catch (error) {
       await archive.close();
       throw error;
@@ -130,7 +127,18 @@ export class AuditLogFiles {
 
   /** The number of durable entries, including pruned ones. */
   get durableSize(): number {
-    return this.durable;
+    return this.files.durable;
+  }
+
+  /** The entries that are known to be damaged, in ascending order. Any read may find more. */
+  get damagedRanges(): DamagedRange[] {
+    return this.damage.ranges;
+  }
+
+  /** Returns the first index from `index` on that is not known to be a damaged entry of the files. */
+  nextIntact(index: number): number {
+    const range = this.files.segmentOf(index)?.damage.find(({ from, through }) => from <= index && index <= through);
+    return range === undefined ? index : this.nextIntact(range.through + 1);
   }
 
   /** The number of entries that are buffered for the next write. */
@@ -140,7 +148,7 @@ export class AuditLogFiles {
 
   /** The total size of all files. */
   get bytes(): number {
-    return this.segments.reduce((sum, segment) => sum + segment.bytes, 0);
+    return this.files.segments.reduce((sum, segment) => sum + segment.bytes, 0);
   }
 
   /**
@@ -149,22 +157,23 @@ export class AuditLogFiles {
    */
   append(event: LogEvent, at: number, critical: boolean): string {
     this.checkRoom();
-    const { previous } = this.chain;
     const text = this.chain.append(event, at, critical);
-    this.pending.push({ text, previous });
+    this.pending.push(text);
     return text;
   }
 
   /**
-   * Appends an existing entry from another copy of the log. Throws a RangeError if it is not the next entry, and
-   * otherwise throws like `append`.
+   * Appends an existing entry from another copy of the log, or the placeholder of a damaged one. Throws a RangeError if
+   * it is not the next entry, and otherwise throws like `append`.
    */
-  adopt(text: string): void {
+  adopt(item: string | Placeholder): void {
     this.checkRoom();
-    const { previous, size } = this.chain;
-    const taken = this.chain.take(text);
-    if (isChainError(taken)) throw new RangeError(`entry ${String(size)}: ${taken.reason}`);
-    this.pending.push({ text, previous });
+    const { size } = this.chain;
+    if (typeof item === 'string') {
+      const taken = this.chain.take(item);
+      if (isChainError(taken)) throw new RangeError(`entry ${String(size)}: ${taken.reason}`);
+    } else this.chain.skip(item.damaged);
+    this.pending.push(typeof item === 'string' ? item : undefined);
   }
 
   /**
@@ -181,8 +190,8 @@ export class AuditLogFiles {
    * never points past lost entries.
    */
   async setBookmark(text: string, name?: string): Promise<void> {
-    this.latch.check();
-    await this.archive.setBookmark(utf8Bytes(encodeBookmark(this.options.key, text)), name);
+    this.folder.latch.check();
+    await this.archive.setBookmark(utf8Bytes(encodeBookmark(this.folder.key, text)), name);
   }
 
   /**
@@ -191,19 +200,16 @@ export class AuditLogFiles {
    */
   async bookmark(name?: string): Promise<string | undefined> {
     const stored = await this.archive.bookmark(name);
-    return stored && verifyBookmark(this.options.key, utf8Text(stored));
+    return stored && verifyBookmark(this.folder.key, utf8Text(stored));
   }
 
   /**
    * Returns the texts of durable entries, starting at index `from`: at most `limit` entries and `bytesMax` bytes, but
-   * at least one entry if any exists. Rejects with a StorageFailure.
+   * at least one entry if any exists. It stops before a damaged entry, so it returns none if `from` is damaged or
+   * pruned. Rejects with a StorageFailure.
    */
   async read(from: number, limit: number, bytesMax = READ_BYTES): Promise<string[]> {
-    const segment = this.segments.findLast(({ first }) => first <= from);
-    const to = Math.min(from + limit, this.durable);
-    if (segment === undefined || from >= to) return [];
-    const lines = await segment.read(this.options.fileSystem, from, to, bytesMax);
-    return lines.map((line) => line.slice(line.indexOf('{')));
+    return (await this.files.segmentOf(from)?.read(from, Math.min(from + limit, this.durableSize), bytesMax)) ?? [];
   }
 
   /**
@@ -221,127 +227,118 @@ export class AuditLogFiles {
   }
 
   /**
-   * Rereads one file, a different one on each call, and compares it with the hashes in memory. Returns a LogDamage for
-   * the first entry that differs. Rejects with a StorageFailure.
+   * Rereads one file and one page of the archive, different ones on each call, and updates `damagedRanges`. Rejects
+   * with a StorageFailure, also if the directory was deleted.
    */
-  async check(): Promise<LogDamage | undefined> {
-    const segment = this.segments[this.checked++ % this.segments.length];
-    return segment && this.checkSegment(segment);
+  async check(): Promise<void> {
+    this.archive.checkInPlace();
+    await this.files.check();
+    this.checkedArchive = await this.archive.check(this.checkedArchive);
+    await this.damage.saveLosses();
+  }
+
+  /** Like `check`, for the whole log. */
+  async verify(): Promise<void> {
+    this.archive.checkInPlace();
+    for (const segment of this.files.segments) await this.files.inspect(segment);
+    for (let next = await this.archive.check(0); next > 0;) next = await this.archive.check(next);
+    await this.damage.saveLosses();
   }
 
   /**
-   * Rereads all files, and the entries archived from pruned files. Returns a LogDamage for the first entry
-   * that differs. Rejects with a StorageFailure.
+   * Restores each damaged entry of the files whose text is still in its file or in `supplied`, and accepts the loss of
+   * the others. `pruned` replaces the ranges before the oldest file. Rejects with a StorageFailure.
    */
-  async verify(): Promise<LogDamage | undefined> {
-    for (const segment of this.segments) {
-      const damage = await this.checkSegment(segment);
-      if (damage !== undefined) return damage;
-    }
-    const { folder, hash } = this.options;
-    const kept = await this.archive.findInvalidEntry(hash);
-    return kept && new LogDamage(folder, kept.index, 'the archived entry differs from the entry that was written');
-  }
-
-  private async checkSegment(segment: LogSegment): Promise<LogDamage | undefined> {
-    try {
-      return await this.compare(segment);
-    } catch (error) {
-      const isGone =
-        error instanceof StorageFailure && (error.cause as { code?: unknown } | undefined)?.code === 'ENOENT';
-      if (isGone && segment.first < this.chain.tree.base.size) return undefined;
-      if (isGone) return new LogDamage(segment.name.path, segment.first, 'the file is missing');
-      throw error;
-    }
-  }
-
-  private async compare(segment: LogSegment): Promise<LogDamage | undefined> {
-    const { tree } = this.chain;
-    const end = Math.min(segment.end, this.durable);
-    for (let at = segment.first; at < end;) {
-      const lines = await segment.read(this.options.fileSystem, at, end, READ_BYTES);
-      for (const line of lines) {
-        // The file was pruned while it was being read.
-        if (at < tree.base.size) return undefined;
-        const leaf = leafHash(this.options.hash, utf8Bytes(line.slice(line.indexOf('{'))));
-        if (!equalBytes(leaf, tree.leaf(at)))
-          return new LogDamage(segment.name.path, at, 'the entry differs from the entry that was written');
-        at++;
-      }
-    }
-    return undefined;
+  async repair(supplied: ReadonlyMap<number, string>, pruned: readonly DamagedRange[]): Promise<void> {
+    for (const segment of this.files.segments) if (segment.damage.length > 0) await segment.repair(supplied);
+    await this.archive.settle();
+    await this.damage.save([...pruned, ...this.files.damage].map((range) => ({ ...range, accepted: true })));
   }
 
   /**
    * Deletes the oldest files that `retention` allows, after archiving their entries that are not routine. Returns the
-   * signed pruning receipt if any file was deleted; a further call may then delete more. Rejects with a LogDamage if
-   * one of those files was altered, or with a StorageFailure.
+   * signed pruning receipt if any file was deleted; a further call may then delete more. A damaged range outlasts its
+   * file, of which a copy is kept. Rejects with a StorageFailure.
    */
   async prune(retention: Retention, signer: PruningSigner): Promise<Signed<PruningReceipt> | undefined> {
-    const { archive, chain } = this;
+    const { archive, chain, damage } = this;
     const receipt = await this.pruneFiles(retention, signer);
     if (archive.receipts.length > RECEIPTS_MAX) await archive.deleteOldReceipts(this.proverFor(chain.tree.base.size));
-    for (const { entryClass } of await archive.expire(retention)) retention.onDroppedEarly?.(entryClass);
+    const beforeDeletion = async (entries: readonly EntrySummary[]): Promise<void> => {
+      await retention.beforeDeletion?.(entries);
+      for (const { index } of entries) damage.leaving.add(index);
+      if (entries.length > 0) await damage.save();
+    };
+    const excess = await archive.expire({ ...retention, beforeDeletion });
+    damage.leaving.clear();
+    for (const { entryClass } of excess) retention.onDroppedEarly?.(entryClass);
+    await damage.expire(Math.min(retention.before, retention.criticalBefore, retention.auditBefore ?? Infinity));
     return receipt;
   }
 
   /** Returns a prover for archived entries, which is valid until the next pruning. */
   proverFor(size: number): ArchiveProver {
     const receipts = this.archive.receipts.map(({ value }) => value);
-    return new ArchiveProver(this.options.hash, this.chain.tree, receipts, size);
+    return new ArchiveProver(this.folder.hash, this.chain.tree, receipts, size);
   }
 
   private async pruneFiles(retention: Retention, signer: PruningSigner): Promise<Signed<PruningReceipt> | undefined> {
-    const count = await this.countToDrop(retention);
-    const size = this.segments[count]?.first ?? 0;
+    const count = this.countToDrop(retention);
+    const size = this.files.segments[count]?.first ?? 0;
     if (count === 0 || size === 0) return undefined;
     const { swarmId, log, signer: messageSigner, now: at } = signer;
     const receipt = pruningReceipt(swarmId, log, this.chain, { size, at }, messageSigner);
-    const dropped = this.segments.slice(0, count);
-    // An entry that was altered to look routine would otherwise be deleted together with the trace of the alteration.
-    for (const segment of dropped) {
-      const altered = await this.checkSegment(segment);
-      if (altered !== undefined) throw altered;
-    }
-    await this.archive.keep(receipt, await this.selectForArchive(size, retention));
-    this.segments = this.segments.slice(count);
-    this.chain.tree.forget(size);
-    const { fileSystem } = this.options;
-    for (const { name } of dropped) this.latch.run(name.path, 'remove', () => fileSystem.remove(name.path));
+    const dropped = this.files.segments.slice(0, count);
+    for (const segment of dropped) await segment.inspect();
+    const kept = await this.selectForArchive(size, retention);
+    // The trace of an alteration must not be deleted together with the file.
+    const unaccepted = this.damagedRanges.filter(({ accepted }) => !accepted);
+    for (const { path, first, end } of dropped)
+      if (unaccepted.some(({ from, through }) => from < end && through >= first)) await this.folder.keepCopy(path);
+    await this.damage.beforePruning();
+    await this.archive.keep(receipt, kept);
+    // Only the files have the entries until the inventory lists them.
+    const paths = this.files.drop(count);
+    await this.archive.settle();
+    await this.damage.save();
+    for (const path of paths) this.folder.remove(path);
     return receipt;
   }
 
   /** Flushes pending entries and closes the files. After a storage failure, closes without flushing. */
   async close(): Promise<void> {
     try {
-      if (this.latch.failure === undefined) await this.flush();
+      if (this.folder.latch.failure === undefined) await this.flush();
     } finally {
-      this.file?.close();
       await this.archive.close();
     }
   }
 
-  private async countToDrop({ before, bytesMax, witnessed }: Retention): Promise<number> {
+  private countToDrop({ before, bytesMax, witnessed }: Retention): number {
     let { bytes } = this;
-    for (const [at, segment] of this.segments.entries()) {
+    for (const [at, segment] of this.files.segments.entries()) {
       const isOver = bytes > bytesMax;
       // Never prune the last file, which is still being written. Also keep any file with entries that no ordered log
       // head covers yet.
-      if (at === this.segments.length - 1 || segment.end > witnessed) return at;
+      if (at === this.files.segments.length - 1 || segment.end > witnessed) return at;
       if (this.bytes - bytes >= PRUNING_BYTES_MAX) return at;
-      const [last] = await this.read(segment.end - 1, 1);
-      const entry = readEntry(last ?? '');
-      if (!isOver && (typeof entry === 'string' || entry.at >= before)) return at;
+      const lastAt = segment.damage.at(-1)?.through === segment.end - 1 ? this.timeAfter(at) : segment.lastAt;
+      if (!isOver && (lastAt ?? Infinity) >= before) return at;
       bytes -= segment.bytes;
     }
     return 0;
+  }
+
+  /** Returns the time of the first intact entry after the file at this position. */
+  private timeAfter(position: number): number | undefined {
+    return this.files.segments.slice(position + 1).find(({ firstAt }) => firstAt !== undefined)?.firstAt;
   }
 
   private async selectForArchive(size: number, retention: Retention): Promise<KeptEntry[]> {
     const { tree } = this.chain;
     const root = toHex(tree.root(size));
     const dropped: { readonly summary: EntrySummary; readonly text: string }[] = [];
-    for (let at = tree.base.size; at < size;) {
+    for (let at = this.nextIntact(tree.base.size); at < size; at = this.nextIntact(at)) {
       const texts = await this.read(at, size - at);
       for (const text of texts) {
         at++;
@@ -349,7 +346,6 @@ export class AuditLogFiles {
         const entryClass = this.repetitions.classify(entry.event, entry.at);
         dropped.push({ summary: { ...summaryOf(entry), entryClass }, text });
       }
-      if (texts.length === 0) throw new LogDamage(this.options.folder, at, 'the entry is missing');
     }
     const wasOpen = this.archive.openTickets();
     const staysOpen = openTicketsAfter(dropped.map(({ summary }) => summary));
@@ -368,45 +364,16 @@ export class AuditLogFiles {
   }
 
   private checkRoom(): void {
-    this.latch.check();
-    if (this.pending.length >= PENDING_MAX) throw new BufferFull(this.options.folder, PENDING_MAX, 'entries');
-  }
-
-  private async begin(): Promise<void> {
-    if (this.segments.length === 0) this.beginSegment(this.chain.size);
-    await this.archive.begin();
-  }
-
-  private beginSegment(first: number): LogSegment {
-    const { folder, fileSystem } = this.options;
-    const name = segmentName(folder, PREFIX, first + 1);
-    this.file?.close();
-    this.file = this.latch.run(name.path, 'create', () => fileSystem.create(name.path));
-    this.latch.run(folder, 'sync', () => fileSystem.syncFolder(folder));
-    const segment = new LogSegment(name);
-    this.segments = [...this.segments, segment];
-    return segment;
+    this.folder.latch.check();
+    if (this.pending.length >= PENDING_MAX) throw new BufferFull(this.folder.path, PENDING_MAX, 'entries');
   }
 
   private async write(): Promise<void> {
-    const entries = this.pending;
-    if (entries.length === 0) return;
+    const texts = this.pending;
+    if (texts.length === 0) return;
     this.pending = [];
-    const { key, segmentBytesMax, fileSystem } = this.options;
-    const { durable: synced } = this;
-    const last = this.segments.at(-1);
-    const segment = last === undefined || last.bytes >= segmentBytesMax ? this.beginSegment(synced) : last;
-    const { path } = segment.name;
-    const file = (this.file ??= this.latch.run(path, 'open', () => fileSystem.open(path)));
-    const start = segment.bytes;
-    const lines = entries.map(({ text, previous }, at) => {
-      const line = lineBytes(encodeLine(key, { index: synced + at, previous }, { synced, text }));
-      segment.add(line.length);
-      return line;
-    });
-    writeAll(this.latch, path, file, Buffer.concat(lines), start);
-    await untilSynced((done) => this.latch.sync(path, file, done));
-    this.durable = synced + entries.length;
+    this.folder.latch.run(this.folder.path, 'write', () => this.archive.checkInPlace());
+    await this.files.write(texts);
   }
 }
 

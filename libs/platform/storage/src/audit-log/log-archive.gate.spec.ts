@@ -122,13 +122,15 @@ describe("the audit log's archive", () => {
     }
     await reopen();
     expect(log.archive.receipts.length).toBeLessThan(100);
-    expect(await log.verify()).toBeUndefined();
+    await log.verify();
+    expect(log.damagedRanges).toEqual([]);
   }, 60_000);
 
   it('fails verification if one of its entries was altered', async () => {
     await pushOut([PROOF]);
     const [kept] = await log.archive.kept(0, 1);
     await log.archive.keep(log.archive.receipts[0]!, [{ ...kept!, entry: kept!.entry.replace('n1', 'n2') }]);
-    expect(await log.verify()).toMatchObject({ index: 0 });
+    await log.verify();
+    expect(log.damagedRanges).toMatchObject([{ from: 0, through: 0 }]);
   });
 });

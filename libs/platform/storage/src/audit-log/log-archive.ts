@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type ArchiveProver,
@@ -11,13 +12,23 @@ import {
   type PruningReceipt,
 } from '@concordat/audit-log';
 import type { Signed } from '@concordat/guards';
-import { asciiBytes, equalBytes, errorMessage, utf8Bytes, utf8Text, type Hash } from '@concordat/protocol';
+import {
+  asciiBytes,
+  equalBytes,
+  errorMessage,
+  unlessThrown,
+  utf8Bytes,
+  utf8Text,
+  type Hash,
+} from '@concordat/protocol';
 import { StorageCorruption, StorageFailure } from '../errors';
 import { FailureLatch } from '../failure-latch';
-import { isLevelDamage, openLevel, openOrRecreateLevel, type Level, writeDurably } from '../level';
+import { isLevelDamage, openIntactLevel, openOrRecreateLevel, type Level, writeDurably } from '../level';
 import { ArchiveCatalog, type CatalogItem, type RetentionLimits } from './archive-catalog';
 import { inBatches, type IndexRange } from './summary-list';
 
+/** The archive's subdirectory. */
+export const ARCHIVE = 'archive';
 const CACHE_BYTES = 1 << 20;
 /** The number of receipts that remain when old ones are deleted. An export contains this many. */
 export const RECENT_RECEIPTS = 16;
@@ -34,6 +45,20 @@ const rangeOf = (sort: Sort) => ({ gte: keyOf(sort, 0), lt: asciiBytes(`${sort}0
 const decodeKept = (bytes: Uint8Array): KeptEntry => keptShape(JSON.parse(utf8Text(bytes)), '');
 const decodeReceipt = (bytes: Uint8Array): Signed<PruningReceipt> => signedReceipt(JSON.parse(utf8Text(bytes)), '');
 const encode = (value: object): Uint8Array => utf8Bytes(JSON.stringify(value));
+
+/** Returns the entry in a stored value, unless the value is malformed or no receipt proves the entry. */
+export function provenEntryIn(
+  hash: Hash,
+  receipts: readonly Signed<PruningReceipt>[],
+  bytes: Uint8Array | undefined,
+): KeptEntry | undefined {
+  const kept = bytes && unlessThrown(() => decodeKept(bytes));
+  return kept !== undefined && isProvenBy(hash, receipts, kept) ? kept : undefined;
+}
+
+/** Identifies a database's directory by its lock file, whose inode cannot be reused while the database is open. */
+const lockOf = ({ location }: Level): bigint | undefined =>
+  statSync(join(location, 'LOCK'), { bigint: true, throwIfNoEntry: false })?.ino;
 
 function itemOf({ entry }: KeptEntry, bytes: number): CatalogItem {
   return { ...summaryOf(JSON.parse(entry) as LogEntry), bytes };
@@ -54,34 +79,53 @@ export class LogArchive {
   private readonly catalog = new ArchiveCatalog();
   /** The bytes that were deleted or replaced since the last compaction. */
   private obsoleteBytes = 0;
+  private readonly lock: bigint | undefined;
+  /** The indexes of entries that were found damaged, and that `takeLost` has not returned yet. */
+  private readonly lost: number[] = [];
 
   private constructor(
     private readonly level: Level,
+    private readonly hash: Hash,
     private known: readonly Signed<PruningReceipt>[],
     /** True if the audit log has ever had files. Missing files then mean damage, not a new log. */
     readonly isBegun: boolean,
     /** True if a release before 0.5.0 began the log. Its disk was then sized for the retention of that release. */
     readonly isFromEarlierRelease: boolean,
-  ) {}
+  ) {
+    this.lock = lockOf(level);
+  }
 
   /**
    * Opens the archive. Pass `canRecreate` if no log file was ever pruned; a damaged archive is then recreated. Rejects
-   * with a FolderInUse, a StorageCorruption or a StorageFailure. Rejects with a validation error if a stored receipt is
-   * malformed.
+   * with a FolderInUse, a StorageCorruption or a StorageFailure.
    */
-  static async open(folder: string, canRecreate = false): Promise<LogArchive> {
-    const openArgs = [join(folder, 'archive'), CACHE_BYTES, folder] as const;
-    const level = canRecreate ? (await openOrRecreateLevel(...openArgs)).level : await openLevel(...openArgs);
-    const stored = await level.values(rangeOf('receipt')).all();
-    const receipts = stored.map(decodeReceipt);
-    const begun = await level.get(BEGUN);
-    const archive = new LogArchive(level, receipts, begun !== undefined, equalBytes(begun ?? BEGUN_BY, BEGUN));
-    await archive.loadCatalog().catch(async (error: unknown) => {
+  static async open(folder: string, hash: Hash, canRecreate = false): Promise<LogArchive> {
+    const openArgs = [join(folder, ARCHIVE), CACHE_BYTES, folder] as const;
+    const level = canRecreate ? (await openOrRecreateLevel(...openArgs)).level : await openIntactLevel(...openArgs);
+    try {
+      const receipts = (await level.values(rangeOf('receipt')).all()).map(decodeReceipt);
+      const begun = await level.get(BEGUN);
+      const archive = new LogArchive(level, hash, receipts, begun !== undefined, equalBytes(begun ?? BEGUN_BY, BEGUN));
+      await archive.loadCatalog();
+      return archive;
+    } catch (error) {
       await level.close();
       if (error instanceof StorageFailure && !isLevelDamage(error.cause)) throw error;
-      throw new StorageCorruption(level.location, 0, `an archived entry is unreadable: ${errorMessage(error)}`);
+      throw new StorageCorruption(level.location, 0, `a record of the archive is unreadable: ${errorMessage(error)}`);
+    }
+  }
+
+  /** Throws a StorageFailure if the directory was deleted or replaced. Writes to its open files would still succeed. */
+  checkInPlace(): void {
+    this.latch.run(this.level.location, 'open', () => {
+      if (lockOf(this.level) !== this.lock)
+        throw new Error('the directory was deleted or replaced while it was in use');
     });
-    return archive;
+  }
+
+  /** Returns the indexes of the entries that were found damaged since the last call. They are no longer listed. */
+  takeLost(): number[] {
+    return this.lost.splice(0);
   }
 
   /** The number of archived entries, and their size with their proofs. */
@@ -106,6 +150,16 @@ export class LogArchive {
     );
   }
 
+  /**
+   * Moves all writes into table files, from which they can be salvaged block by block. One flipped bit in LevelDB's log
+   * loses a whole write. Rejects with a StorageFailure.
+   */
+  settle(): Promise<void> {
+    // A compaction first writes the memory table, and no key is in this range.
+    const none = asciiBytes('~');
+    return this.latch.runLater(this.level.location, 'index', () => this.level.compactRange(none, none));
+  }
+
   /** Returns the last stored bookmark, or undefined if there is none. Rejects with a StorageFailure. */
   bookmark(name?: string): Promise<Uint8Array | undefined> {
     return this.latch.runLater(this.level.location, 'index', () => this.level.get(bookmarkKey(name)));
@@ -121,15 +175,16 @@ export class LogArchive {
    * StorageFailure.
    */
   async keep(receipt: Signed<PruningReceipt>, entries: readonly KeptEntry[]): Promise<void> {
-    await this.store(entries, [{ key: keyOf('receipt', receipt.value.size), value: encode(receipt) }]);
+    await this.add(entries, [{ key: keyOf('receipt', receipt.value.size), value: encode(receipt) }]);
     this.known = [...this.known, receipt];
   }
 
-  /** Returns at most `limit` archived entries, starting at index `from`. Rejects with a StorageFailure. */
+  /** Returns at most `limit` intact archived entries, starting at index `from`. Rejects with a StorageFailure. */
   async kept(from: number, limit: number): Promise<KeptEntry[]> {
-    const range = { ...rangeOf('kept'), gte: keyOf('kept', from), limit };
-    const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.values(range).all());
-    return stored.map(decodeKept);
+    const indexes = this.find(() => true, { from }, limit).map(({ index }) => index);
+    const entries = await this.entriesAt(indexes);
+    const last = indexes.at(-1);
+    return entries.length > 0 || last === undefined ? entries : this.kept(last + 1, limit);
   }
 
   /** Returns the summaries of the first `limit` matching entries of a range. */
@@ -146,15 +201,30 @@ export class LogArchive {
     );
   }
 
-  private async entriesAt(indexes: readonly number[]): Promise<KeptEntry[]> {
+  /** Verifies each entry's proof, because LevelDB reads its tables without verifying their checksums. */
+  private async entriesAt(indexes: readonly number[], isLoading = false): Promise<KeptEntry[]> {
     const keys = indexes.map((index) => keyOf('kept', index));
+    const { known } = this;
     const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.getMany(keys));
-    return stored.flatMap((bytes) => (bytes === undefined ? [] : [decodeKept(bytes)]));
+    // A concurrent pruning may have added or deleted receipts.
+    const receipts = known === this.known ? known : [...known, ...this.known];
+    return indexes.flatMap((index, at) => {
+      const kept = provenEntryIn(this.hash, receipts, stored[at]);
+      if (kept?.index === index) return [kept];
+      // An entry that has expired during the read is no longer in the catalog.
+      const listed = this.catalog.find(() => true, { from: index, before: index + 1 }, 1);
+      if (listed.length > 0) this.catalog.delete(listed);
+      if (listed.length > 0 || isLoading) this.lost.push(index);
+      return [];
+    });
   }
 
-  private async *pages(from = 0): AsyncGenerator<KeptEntry[]> {
+  /** Yields the stored entries from index `from` on, without the catalog and unverified. */
+  private async *storedPages(from: number): AsyncGenerator<KeptEntry[]> {
     for (let next = from; ;) {
-      const page = await this.kept(next, PAGE);
+      const range = { ...rangeOf('kept'), gte: keyOf('kept', next), limit: PAGE };
+      const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.values(range).all());
+      const page = stored.map(decodeKept);
       const last = page.at(-1);
       if (last === undefined) return;
       if (last.index < next) throw new RangeError(`entry ${String(last.index)} is stored under another index`);
@@ -163,22 +233,9 @@ export class LogArchive {
     }
   }
 
-  /**
-   * Returns the first archived entry whose inclusion proof is invalid, or undefined if all are valid. Rejects with a
-   * StorageFailure.
-   */
-  async findInvalidEntry(hash: Hash): Promise<KeptEntry | undefined> {
-    // One iterator reads one snapshot, so a concurrent pruning cannot separate entries from their receipts. In reverse
-    // order, the receipts come first.
-    const range = { gte: rangeOf('kept').gte, lt: rangeOf('receipt').lt, reverse: true };
-    const receipts: Signed<PruningReceipt>[] = [];
-    let invalid: KeptEntry | undefined;
-    for await (const [key, bytes] of this.level.iterator(range)) {
-      const kept = utf8Text(key).startsWith('kept/') ? decodeKept(bytes) : undefined;
-      if (kept === undefined) receipts.push(decodeReceipt(bytes));
-      else if (!isProvenBy(hash, receipts, kept)) invalid = kept;
-    }
-    return invalid;
+  /** Verifies one page of entries, and returns the index for the next call, or 0 at the end. */
+  async check(from: number): Promise<number> {
+    return ((await this.kept(from, PAGE)).at(-1)?.index ?? -1) + 1;
   }
 
   /**
@@ -207,7 +264,13 @@ export class LogArchive {
    * is harmless, because the old receipts remain until all new proofs are durable. Rejects with a StorageFailure.
    */
   async deleteOldReceipts(prover: ArchiveProver): Promise<void> {
-    for await (const page of this.pages()) await this.store(page.map((kept) => prover.extend(kept)));
+    for (
+      let page = await this.kept(0, PAGE);
+      page.length > 0;
+      page = await this.kept((page.at(-1)?.index ?? 0) + 1, PAGE)
+    )
+      await this.add(page.map((kept) => prover.extend(kept)));
+    await this.settle();
     this.obsoleteBytes += this.catalog.bytes;
     this.known = this.known.slice(-RECENT_RECEIPTS);
     const old = { ...rangeOf('receipt'), lt: keyOf('receipt', this.known[0]?.value.size ?? 0) };
@@ -232,13 +295,13 @@ export class LogArchive {
       await this.renewSummaries(outdated);
     }
     // Releases before 0.5.0 stored no summaries.
-    for await (const page of this.pages(next)) await this.store(page);
+    for await (const page of this.storedPages(next)) await this.add(page);
   }
 
   /** Release 0.5.0 stored summaries without search terms. The next start repeats a write that a power loss has undone. */
   private async renewSummaries(indexes: readonly number[]): Promise<void> {
     for (let at = 0; at < indexes.length; at += PAGE) {
-      const entries = await this.entriesAt(indexes.slice(at, at + PAGE));
+      const entries = await this.entriesAt(indexes.slice(at, at + PAGE), true);
       const items = entries.map((kept) => itemOf(kept, encode(kept).length));
       const puts = items.map((item) => ({ type: 'put' as const, key: keyOf('item', item.index), value: encode(item) }));
       await this.latch.runLater(this.level.location, 'index', () => this.level.batch(puts));
@@ -251,7 +314,8 @@ export class LogArchive {
     return this.latch.runLater(this.level.location, 'index', () => this.level.values(range).all());
   }
 
-  private async store(
+  /** Durably stores entries with proofs for stored receipts, and other records. Rejects with a StorageFailure. */
+  async add(
     entries: readonly KeptEntry[],
     others: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[] = [],
   ): Promise<void> {
@@ -277,10 +341,11 @@ export class LogArchive {
     if (items.length === 0) return;
     const keys = items.flatMap(({ index }) => [keyOf('kept', index), keyOf('item', index)]);
     const deletions = keys.map((key) => ({ type: 'del' as const, key }));
+    // A read would report an entry as damaged if it were listed but no longer stored.
+    this.catalog.delete(items);
     await this.latch.runLater(this.level.location, 'index', () =>
       writeDurably(this.level, (sync) => this.level.batch(deletions, sync)),
     );
-    this.catalog.delete(items);
     for (const { bytes } of items) this.obsoleteBytes += bytes;
   }
 }

@@ -19,12 +19,15 @@ interface IndexedLog {
   readonly chain: LogChain;
   readonly durableSize: number;
   read(from: number, limit: number): Promise<string[]>;
+  nextIntact(index: number): number;
 }
 
 type Filter = (summary: EntrySummary) => boolean;
 
 /** One read of a file covers the wanted entries that are at most this far from the first one. */
 const READ_SPAN = 256;
+/** Takes the place of the time of a damaged entry, which has no summary. */
+const DAMAGED = -1;
 const NO_TAGS: readonly number[] = [];
 
 const decisionSummary = (index: number, at: number): EntrySummary => ({
@@ -47,13 +50,15 @@ const decisionSummary = (index: number, at: number): EntrySummary => ({
  */
 export class LogIndex {
   private readonly updating = new Coalesced(() => this.readNewEntries());
-  private readonly repetitions = new Repetitions();
+  private repetitions = new Repetitions();
   private readonly tags = new SharedTags();
   /** The index of the first entry in `times` and `summaries`. */
   private first = 0;
   private times: number[] = [];
   /** Most entries are decisions. They have no element here, because their summaries differ only in index and time. */
   private summaries: (EntrySummary | undefined)[] = [];
+  /** The damaged entries that have no summary, each as its first index and the index after it. */
+  private skipped: (readonly [from: number, end: number])[] = [];
 
   constructor(private readonly log: IndexedLog) {}
 
@@ -112,7 +117,9 @@ export class LogIndex {
     const { first, times, summaries } = this;
     const { from = 0, before = Infinity } = range;
     const positions = { ...range, from: Math.max(0, from - first), before: Math.min(before - first, times.length) };
-    return findIn((at) => summaries[at] ?? decisionSummary(first + at, times[at] ?? 0), matches, positions, limit);
+    const summaryAt = (at: number): EntrySummary | undefined =>
+      times[at] === DAMAGED ? undefined : (summaries[at] ?? decisionSummary(first + at, times[at] ?? 0));
+    return findIn(summaryAt, matches, positions, limit);
   }
 
   private async entriesAt(indexes: readonly number[]): Promise<StoredEntry[]> {
@@ -122,21 +129,34 @@ export class LogIndex {
       if (texts.has(start)) continue;
       const last = ascending.findLast((index) => index < start + READ_SPAN) ?? start;
       const read = await this.log.read(start, last - start + 1);
-      if (read.length === 0) throw new RangeError(`entry ${String(start)}`);
+      if (read.length === 0 && start < this.pruned) throw new RangeError(`entry ${String(start)}`);
       for (const index of ascending) if (read[index - start] !== undefined) texts.set(index, read[index - start] ?? '');
     }
-    return indexes.map((index) => ({ index, entry: texts.get(index) ?? '' }));
+    return indexes.flatMap((index) => (texts.has(index) ? [{ index, entry: texts.get(index) ?? '' }] : []));
   }
 
   private async readNewEntries(): Promise<void> {
+    this.forgetRestored();
     for (let next = this.forgetPruned(); next < this.log.durableSize; next = this.forgetPruned()) {
-      const texts = await this.log.read(next, Infinity).catch((error: unknown) => {
-        if (next >= this.pruned) throw error;
-        return [];
-      });
-      if (texts.length === 0 && next >= this.pruned) throw new RangeError(`entry ${String(next)}`);
+      const texts = await this.log.read(next, Infinity);
       for (const text of texts) this.add(JSON.parse(text) as LogEntry);
+      const end = texts.length === 0 ? this.log.nextIntact(next) : next;
+      if (end > next) this.skipped.push([next, end]);
+      for (let index = next; index < end; index++) {
+        this.times.push(DAMAGED);
+        this.summaries.push(undefined);
+      }
     }
+  }
+
+  /** Starts again if a skipped entry has become intact, because its file was copied back. */
+  private forgetRestored(): void {
+    this.skipped = this.skipped.filter(([, end]) => end > this.pruned);
+    if (this.skipped.every(([from, end]) => this.log.nextIntact(Math.max(from, this.pruned)) >= end)) return;
+    this.skipped = [];
+    this.times = [];
+    this.summaries = [];
+    this.repetitions = new Repetitions();
   }
 
   /** Returns the index of the next entry to add. */

@@ -19,6 +19,11 @@ export interface LinePosition {
 }
 
 const PATTERN = /^(0|[1-9][0-9]{0,15}) ([0-9a-f]{64}) /;
+/** The start of a line inside other bytes. It cannot occur in an entry, because JSON escapes quotes in a string. */
+const START = /(?:0|[1-9][0-9]{0,15}) [0-9a-f]{64} \{"at":/g;
+const LINE_FEED = 0x0a;
+/** The position is within this many characters of a line's end. */
+const POSITION_LENGTH_MAX = 128;
 const POSITION = /"index":(\d{1,16}),"previous":"([0-9a-f]{64})"\}$/;
 
 function macOf(key: Uint8Array, { index, previous }: LinePosition, { synced, text }: LogLine): string {
@@ -33,18 +38,53 @@ function macOf(key: Uint8Array, { index, previous }: LinePosition, { synced, tex
 export const encodeLine = (key: Uint8Array, position: LinePosition, line: LogLine): string =>
   `${String(line.synced)} ${macOf(key, position, line)} ${line.text}\n`;
 
-/** Decodes a line and verifies its MAC for the given position. Returns undefined if the MAC is invalid. */
-export function decodeLine(key: Uint8Array, position: LinePosition, written: string): LogLine | undefined {
-  const [head = '', synced, mac] = PATTERN.exec(written) ?? [];
-  const line = { synced: Number(synced), text: written.slice(head.length) };
-  return mac !== undefined && macOf(key, position, line) === mac ? line : undefined;
+/** A line with a valid MAC, and its bytes in a file, including the line feed. */
+export interface FoundLine extends LogLine, LinePosition {
+  readonly start: number;
+  readonly end: number;
 }
 
-/**
- * Returns the number of entries that were durable when a line was written. The line's MAC is verified against the
- * position that the line itself states. Returns 0 if the MAC is invalid.
- */
-export function syncedBefore(key: Uint8Array, written: string): number {
-  const [, index, previous = ''] = POSITION.exec(written) ?? [];
-  return decodeLine(key, { index: Number(index), previous }, written)?.synced ?? 0;
+/** Verifies a line's MAC against the position that the line itself states. */
+function decodeLine(key: Uint8Array, file: Buffer, start: number, end: number): FoundLine | undefined {
+  const written = file.toString('utf8', start, end - 1);
+  const [head = '', synced, mac] = PATTERN.exec(written) ?? [];
+  const [, index, previous = ''] = POSITION.exec(written.slice(-POSITION_LENGTH_MAX)) ?? [];
+  const line = { index: Number(index), previous, synced: Number(synced), text: written.slice(head.length), start, end };
+  return mac !== undefined && macOf(key, line, line) === mac ? line : undefined;
 }
+
+/** Yields the valid lines of a file, including one that follows a damaged line feed. */
+export function* validLines(key: Uint8Array, file: Buffer): Generator<FoundLine> {
+  for (let start = 0, end: number; (end = file.indexOf(LINE_FEED, start) + 1) > 0; start = end) {
+    const line = decodeLine(key, file, start, end) ?? embeddedLine(key, file, start, end);
+    if (line !== undefined) yield line;
+  }
+}
+
+function embeddedLine(key: Uint8Array, file: Buffer, start: number, end: number): FoundLine | undefined {
+  const last = [...file.toString('latin1', start, end).matchAll(START)].at(-1);
+  return last && decodeLine(key, file, start + last.index, end);
+}
+
+/** Returns true if the bytes begin with a whole line whose MAC is invalid. A torn write leaves zeros or no line feed. */
+export function beginsWithAlteredLine(key: Uint8Array, bytes: Buffer): boolean {
+  const end = bytes.indexOf(LINE_FEED) + 1;
+  const written = bytes.toString('latin1', 0, Math.max(0, end - 1));
+  const isLine = !written.includes('\0') && (PATTERN.test(written) || POSITION.test(written));
+  return isLine && decodeLine(key, bytes, 0, end) === undefined;
+}
+
+/** Yields everything in a file that looks like the text of an entry. The caller must verify each against its leaf. */
+export function* textsIn(file: Buffer): Generator<{ readonly index: number; readonly text: string }> {
+  const bytes = file.toString('latin1');
+  let after = 0;
+  for (const { 0: tail, 1: index, index: at } of bytes.matchAll(/"index":(\d{1,16}),"previous":"[0-9a-f]{64}"\}/g)) {
+    const end = at + tail.length;
+    const start = /\{"at":\d+,"critical":/.exec(bytes.slice(after, end))?.index;
+    if (start !== undefined) yield { index: Number(index), text: file.toString('utf8', after + start, end) };
+    after = end;
+  }
+}
+
+/** Returns the field `at` of an entry's text, which canonical JSON puts first. */
+export const timeOf = (text: string): number => Number.parseInt(text.slice('{"at":'.length, 32), 10);

@@ -1,21 +1,20 @@
-import { type LogChain } from '@concordat/audit-log';
-import { utf8Bytes } from '@concordat/protocol';
-import type { FileSystem } from '../file-system';
-import { type FailureLatch, writeAll } from '../failure-latch';
-import { readPart } from '../segment-files';
-import type { SegmentName } from '../segment-names';
-import { decodeLine, syncedBefore } from './log-line';
+import type { DamagedRange, LogChain } from '@concordat/audit-log';
+import { equalBytes, leafHash, toHex, utf8Bytes } from '@concordat/protocol';
+import { segmentName } from '../segment-names';
+import { LeafFile } from './leaf-file';
+import type { LogFolder } from './log-folder';
+import { encodeLine, type FoundLine, textsIn, timeOf, validLines } from './log-line';
 
-const LINE_FEED = 0x0a;
-const text = new TextDecoder();
+/** The start of the names of the files with entries. */
+export const ENTRIES = 'entries';
 
-/** The log was altered by tampering or by a disk error, in a way that a power loss cannot explain. */
+/** The log is damaged so badly that its Merkle tree cannot be computed. */
 export class LogDamage extends Error {
   override readonly name = 'LogDamage';
 
   constructor(
     readonly path: string,
-    /** The index of the first altered entry. */
+    /** The index of the first entry whose hash is lost. */
     readonly index: number,
     readonly reason: string,
   ) {
@@ -23,17 +22,45 @@ export class LogDamage extends Error {
   }
 }
 
-/** One file of an audit log, with the byte offset of each line. */
+/** A damaged range of one file. It lacks a time if the file has no intact entry on that side. */
+export type SegmentDamage = Omit<DamagedRange, 'accepted'>;
+
+/** Returns the valid lines of the entries from `first` up to `end`, by index. A line that is out of order is ignored. */
+export function linesOf(folder: LogFolder, bytes: Buffer, first: number, end: number): Map<number, FoundLine> {
+  const lines = new Map<number, FoundLine>();
+  let next = first;
+  for (const line of validLines(folder.key, bytes)) {
+    if (line.index < next || line.index >= end) continue;
+    lines.set(line.index, line);
+    next = line.index + 1;
+  }
+  return lines;
+}
+
+/** One file of an audit log, with the byte offset of each line. Its asynchronous methods reject with a StorageFailure. */
 export class LogSegment {
-  /** The index of the first entry in the file. */
-  readonly first: number;
+  readonly path: string;
+  readonly leaves: LeafFile;
+  /** The damaged entries, in ascending order. */
+  damage: SegmentDamage[] = [];
+  /** The times of the first and the last intact entry. */
+  firstAt: number | undefined;
+  lastAt: number | undefined;
+  /** True if the file differs from what the logger wrote, which therefore appends nothing to it. */
+  isSealed = false;
+  /** The byte offset of each entry, followed by the end offset. */
+  private offsets = [0];
+  /** The hash of the file at its last inspection, which saves verifying each line again. */
+  private inspected: string | undefined;
 
   constructor(
-    readonly name: SegmentName,
-    /** The byte offset of each line, followed by the end offset. */
-    private readonly offsets: number[] = [0],
+    private readonly folder: LogFolder,
+    private readonly chain: LogChain,
+    /** The index of the first entry in the file. */
+    readonly first: number,
   ) {
-    this.first = name.number - 1;
+    this.path = segmentName(folder.path, ENTRIES, first + 1).path;
+    this.leaves = new LeafFile(folder, first);
   }
 
   /** The index after the file's last entry. */
@@ -45,106 +72,123 @@ export class LogSegment {
     return this.offsets.at(-1) ?? 0;
   }
 
+  private get isPruned(): boolean {
+    return this.first < this.chain.tree.base.size;
+  }
+
   /** Returns the byte offset of an entry's line. */
   offsetOf(index: number): number {
     return this.offsets[index - this.first] ?? this.bytes;
   }
 
-  /** Records that a line of `length` bytes was appended. */
-  add(length: number): void {
+  /** Records the next entry, which takes `length` bytes. `text` is undefined if the entry is damaged. */
+  add(length: number, text: string | undefined): void {
+    const { end: index, lastAt } = this;
+    const last = this.damage.at(-1);
+    const open = last?.through === index - 1 ? this.damage.pop() : undefined;
     this.offsets.push(this.bytes + length);
+    this.inspected = undefined;
+    if (text === undefined) {
+      this.damage.push({ from: index, ...(lastAt !== undefined && { since: lastAt }), ...open, through: index });
+      return;
+    }
+    this.lastAt = timeOf(text);
+    this.firstAt ??= this.lastAt;
+    if (open !== undefined) this.damage.push({ ...open, until: this.lastAt });
   }
 
   /**
-   * Reads the lines of the entries from `from` up to, but excluding, `to`: as many as fit into `bytesMax`, and at least
-   * one. Rejects with a StorageFailure.
+   * Takes the content of a file of `size` bytes with the entries before `end`. An entry is damaged if it has no line,
+   * or if other bytes follow its line that belong to no damaged entry.
    */
-  async read(fileSystem: FileSystem, from: number, to: number, bytesMax: number): Promise<string[]> {
+  layOut(lines: ReadonlyMap<number, FoundLine>, end: number, size: number): void {
+    this.offsets = [0];
+    this.damage = [];
+    this.firstAt = undefined;
+    this.lastAt = undefined;
+    for (let index = this.first; index < end; index++) {
+      const line = lines.get(index);
+      const next = index === end - 1 ? size : (lines.get(index + 1)?.start ?? line?.end ?? this.bytes);
+      const isIntact = line?.start === this.bytes && line.end === next;
+      this.add(next - this.bytes, isIntact ? line.text : undefined);
+    }
+    this.isSealed ||= this.damage.length > 0;
+  }
+
+  /**
+   * Reads the texts of the entries from `from` up to, but excluding, `to` or the first damaged entry: as many as fit
+   * into `bytesMax`, and at least one. Each text is compared with its hash in memory.
+   */
+  async read(from: number, to: number, bytesMax: number): Promise<string[]> {
+    const limit = Math.min(to, this.end, this.damage.find(({ through }) => through >= from)?.from ?? Infinity);
+    if (limit <= from) return [];
     const start = this.offsetOf(from);
-    let until = Math.min(from + 1, this.end);
-    while (until < Math.min(to, this.end) && this.offsetOf(until + 1) - start <= bytesMax) until++;
-    const bytes = await readPart(fileSystem, this.name.path, start, this.offsetOf(until) - start);
-    return text
-      .decode(bytes)
-      .split('\n')
-      .slice(0, until - from);
+    let until = from + 1;
+    while (until < limit && this.offsetOf(until + 1) - start <= bytesMax) until++;
+    const bytes = await this.folder.read(this.path, start, this.offsetOf(until) - start);
+    const texts: string[] = [];
+    for (let index = from; index < until && !this.isPruned; index++) {
+      const line = bytes.subarray(this.offsetOf(index) - start, this.offsetOf(index + 1) - start);
+      const text = line.subarray(line.indexOf('{'), -1);
+      if (!this.isLeaf(index, text)) {
+        await this.inspect();
+        return texts.length > 0 ? texts : this.read(from, to, bytesMax);
+      }
+      texts.push(text.toString());
+    }
+    return texts;
+  }
+
+  /** Rereads the file, and updates `damage`. */
+  async inspect(): Promise<void> {
+    const { end, bytes: size } = this;
+    const whole = await this.folder.read(this.path);
+    if (this.isPruned || end === this.first) return;
+    const hasGrown = this.end > end;
+    const bytes = hasGrown ? whole.subarray(0, size) : whole;
+    const digest = toHex(this.folder.hash(bytes));
+    if (digest === this.inspected) return;
+    const lines = linesOf(this.folder, bytes, this.first, end);
+    for (const [index, { text }] of lines) if (!this.isLeaf(index, utf8Bytes(text))) lines.delete(index);
+    if (!hasGrown) {
+      this.layOut(lines, end, bytes.length);
+      this.inspected = digest;
+    } else if (lines.size < end - this.first) {
+      this.isSealed = true;
+      await this.inspect();
+    }
+  }
+
+  /**
+   * Rewrites the file with its intact entries, and with each damaged one whose text is still in the file or in
+   * `supplied`. Keeps a copy of the damaged file.
+   */
+  async repair(supplied: ReadonlyMap<number, string>): Promise<void> {
+    const { folder, first, end } = this;
+    const old = await folder.read(this.path);
+    const texts = new Map<number, string>();
+    const take = (index: number, text: string): void => {
+      if (index >= first && index < end && this.isLeaf(index, utf8Bytes(text))) texts.set(index, text);
+    };
+    for (const { index, text } of [...validLines(folder.key, old), ...textsIn(old)]) take(index, text);
+    for (const [index, text] of supplied) take(index, text);
+    const lines = [...texts].sort(([a], [b]) => a - b).map(([index, text]) => this.lineOf(index, text, index));
+    const repaired = Buffer.concat(lines);
+    if (repaired.equals(old)) return;
+    await folder.keepCopy(this.path);
+    this.leaves.finish(end);
+    folder.replace(this.path, repaired);
+    await this.inspect();
+  }
+
+  /** Encodes an entry of the chain. `synced` is the number of durable entries. */
+  lineOf(index: number, text: string, synced: number): Uint8Array {
+    // The text ends with the field `previous`.
+    const previous = text.slice(-66, -2);
+    return utf8Bytes(encodeLine(this.folder.key, { index, previous }, { synced, text }));
+  }
+
+  private isLeaf(index: number, text: Uint8Array): boolean {
+    return equalBytes(leafHash(this.folder.hash, text), this.chain.tree.leaf(index));
   }
 }
-
-/** The result of scanning one log file. */
-interface ScannedLines {
-  readonly segment: LogSegment;
-  /** The number of entries that were durable when the file's last valid line was written. */
-  readonly synced: number;
-  /** The bytes after the last valid line; undefined if there are none. */
-  readonly rest: Uint8Array | undefined;
-}
-
-/** Appends the valid lines of a file to the chain, stopping at the first invalid line. */
-function scanLines(name: SegmentName, bytes: Uint8Array, chain: LogChain, key: Uint8Array): ScannedLines {
-  const segment = new LogSegment(name);
-  let synced = 0;
-  for (let start = 0; start < bytes.length;) {
-    const end = bytes.indexOf(LINE_FEED, start);
-    const position = { index: chain.size, previous: chain.previous };
-    const line = end < 0 ? undefined : decodeLine(key, position, text.decode(bytes.subarray(start, end)));
-    if (line === undefined) return { segment, synced, rest: bytes.subarray(start) };
-    chain.adopt(line.text);
-    segment.add(end + 1 - start);
-    synced = line.synced;
-    start = end + 1;
-  }
-  return { segment, synced, rest: undefined };
-}
-
-/**
- * Reads a log file and appends its entries to the hash chain. An incomplete write at the end of the last file is the
- * normal result of a power loss, and is truncated. Rejects with a LogDamage for any other alteration, or with a
- * StorageFailure.
- */
-export async function loadSegment(
-  fileSystem: FileSystem,
-  latch: FailureLatch,
-  name: SegmentName,
-  isLast: boolean,
-  { chain, key }: { readonly chain: LogChain; readonly key: Uint8Array },
-): Promise<LogSegment> {
-  if (name.number - 1 !== chain.size)
-    throw new LogDamage(name.path, chain.size, `the file unexpectedly begins with entry ${String(name.number - 1)}`);
-  const bytes = await readPart(fileSystem, name.path, 0, Number.MAX_SAFE_INTEGER);
-  const { segment, synced, rest } = scanLines(name, bytes, chain, key);
-  if (rest !== undefined) {
-    const later = text.decode(rest).split('\n');
-    const durable = Math.max(synced, ...later.map((line) => syncedBefore(key, line)));
-    if (!isLast || durable > chain.size)
-      throw new LogDamage(name.path, chain.size, 'the line differs from the line that was written');
-  }
-  if (isLast) makeDurable(fileSystem, latch, segment, bytes, synced);
-  return segment;
-}
-
-/**
- * Truncates the file after its last entry, and rewrites the part that may not have reached the disk. After a failed
- * fsync, the page cache can contain data that reads correctly but would be lost in the next power loss.
- */
-function makeDurable(
-  fileSystem: FileSystem,
-  latch: FailureLatch,
-  segment: LogSegment,
-  bytes: Uint8Array,
-  synced: number,
-): void {
-  const { path } = segment.name;
-  const file = latch.run(path, 'open', () => fileSystem.open(path));
-  try {
-    if (segment.bytes < bytes.length) latch.run(path, 'truncate', () => file.truncate(segment.bytes));
-    const from = segment.offsetOf(Math.max(synced, segment.first));
-    writeAll(latch, path, file, bytes.subarray(from, segment.bytes), from);
-    latch.run(path, 'sync', () => file.dataSyncNow());
-  } finally {
-    file.close();
-  }
-}
-
-/** Encodes a line as UTF-8. */
-export const lineBytes = (line: string): Uint8Array => utf8Bytes(line);

@@ -1,4 +1,4 @@
-import { type KeptEntry, keptShape, signedHead, signedReceipt } from '@concordat/audit-log';
+import { type KeptEntry, keptShape, signedDamage, signedHead, signedReceipt } from '@concordat/audit-log';
 import {
   anyObject,
   hex,
@@ -39,12 +39,15 @@ const headerShape = recordWith(
     ...chainField,
     /** The number of archived entries, which follow the header. Absent if there are none. */
     archived: integer(1),
+    /** The ranges of entries that the logger could no longer read. Absent if there are none. */
+    damage: signedDamage,
   },
 );
 
 /** An exported audit log: its signed header, and the JSON text of each entry. */
 export interface LogFile {
   readonly header: Shaped<typeof headerShape>;
+  /** A damaged entry has a placeholder, which is valid only inside the ranges of the header's `damage`. */
   readonly entries: readonly string[];
   /** The tickets, changes, evidence and reports from the pruned part of the log, each with its inclusion proof. */
   readonly archive?: readonly KeptEntry[];

@@ -2,11 +2,14 @@ import {
   baseOf,
   ChainVerifier,
   type ChainError,
+  type DamagedRange,
   FIRST,
+  isCovered,
   isProvenBy,
   type KeptEntry,
   type KnownHeads,
   parseLogName,
+  placeholderIn,
   readEntry,
   type RestoreGap,
   restoreGapIn,
@@ -23,7 +26,10 @@ import type { VerifierPrimitives } from '../verifier';
 import { type LogHeader, type LogItem, RECEIPTS_MAX } from './log-text';
 import { checkHead } from './verify-head';
 
-/** The content of a valid audit log: it contains every entry that the logger wrote from index `oldest` up to `size`. */
+/**
+ * The content of a valid audit log: it contains every entry that the logger wrote from index `oldest` up to `size`,
+ * except those in `damaged_ranges`.
+ */
 export interface LogProof {
   readonly holds: true;
   readonly log: string;
@@ -42,6 +48,8 @@ export interface LogProof {
   readonly restores?: number;
   /** The gaps of those restores, oldest first, unless their entries were pruned. */
   readonly gaps?: readonly RestoreGap[];
+  /** Present if the log is incomplete because the logger could no longer read these entries (Spec §12.11). */
+  readonly damaged_ranges?: readonly DamagedRange[];
 }
 
 const invalidEntry = ({ index, reason }: ChainError): CertificateError =>
@@ -60,6 +68,8 @@ export class LogVerifier {
   private lastArchived = -1;
   private readonly archivedGaps: RestoreGap[] = [];
   private laterGaps: RestoreGap[] = [];
+  /** The runs of entries that have placeholders. */
+  private omitted: { readonly from: number; through: number }[] = [];
 
   constructor(
     private readonly genesis: Genesis,
@@ -90,6 +100,7 @@ export class LogVerifier {
     must(typeof base !== 'string', 'receipts: the fields of the last pruning receipt are inconsistent with each other');
     this.chain = new ChainVerifier(hash, heads, base);
     this.laterGaps = [];
+    this.omitted = [];
   }
 
   add(item: LogItem): void {
@@ -108,7 +119,18 @@ export class LogVerifier {
     must(this.archived === archived, `the log has ${String(this.archived)} of ${String(archived)} archived entries`);
     const oldest = this.receipts.at(-1)?.value.size ?? 0;
     const gaps = [...this.archivedGaps, ...this.laterGaps];
-    const error = validateGaps(log, gaps, oldest > 0);
+    const ranges = header.damage?.value.ranges ?? [];
+    const unstated = this.omitted.find(({ from, through }) => !isCovered(ranges, from, through));
+    must(
+      unstated === undefined,
+      `entry ${String(unstated?.from)} is omitted, but the logger has not stated it as damaged`,
+    );
+    const error = validateGaps(
+      log,
+      gaps,
+      oldest > 0,
+      this.omitted.length > 0 || ranges.some(({ from }) => from < oldest),
+    );
     must(error === undefined, error ?? '');
     const { restores } = parseLogName(log);
     return {
@@ -119,6 +141,7 @@ export class LogVerifier {
       root,
       ...(archived > 0 && { archived }),
       ...(restores > 0 && { restores, gaps }),
+      ...(ranges.length > 0 && { damaged_ranges: ranges }),
     };
   }
 
@@ -128,9 +151,13 @@ export class LogVerifier {
   }
 
   private addEntry(text: string): void {
-    const error = this.begunChain().add(text);
+    const placeholder = placeholderIn(text);
+    const error = this.begunChain().add(placeholder ?? text);
     if (error !== undefined) throw invalidEntry(error);
-    collectGap(text, this.laterGaps);
+    const run = this.omitted.at(-1);
+    if (placeholder === undefined) collectGap(text, this.laterGaps);
+    else if (run?.through === placeholder.index - 1) run.through++;
+    else this.omitted.push({ from: placeholder.index, through: placeholder.index });
   }
 
   private addArchived(kept: KeptEntry): void {
@@ -150,6 +177,14 @@ export class LogVerifier {
     checkHead(header, genesis, primitives, this.across);
     const id = swarmId(primitives.hash, genesis);
     must(header.swarm_id === id, 'swarm_id does not match the genesis');
+    const { damage } = header;
+    must(
+      damage === undefined ||
+        (damage.key === head.key &&
+          damage.value.root === head.value.root &&
+          isSignedByItsKey('log-damage', id, damage, primitives.verifySignature)),
+      'damage: the logger has not signed these ranges for this log',
+    );
     for (const receipt of receipts) {
       must(
         receipt.key === head.key && parseLogName(receipt.value.log).logger === parseLogName(head.value.log).logger,

@@ -52,6 +52,7 @@ export class LoggedTickets {
   private readonly gaps: LogEntry[] = [];
   private readonly open = new Map<number, ListedTicket>();
   private readonly earlier: ListedTicket[] = [];
+  private readonly finishedIds = new Set<number>();
   private parts: string[] = [];
   private count = 0;
   private unsigned = 0;
@@ -75,6 +76,9 @@ export class LoggedTickets {
     if (logged === undefined && isSelected(entry, query)) this.gaps.push(entry);
     const role = logged && listedAs(logged, query);
     if (logged === undefined || role === undefined) return undefined;
+    // The logger recovers a ticket whose entry is damaged from the members, and an import may then restore that entry.
+    if (logged.note.recovered === true && this.finishedIds.has(logged.note.id)) return undefined;
+    if (role !== 'open') this.finishedIds.add(logged.note.id);
     const isSigned = this.hasSignatures(entry.index, logged);
     const listed = { ...logged, entry, isSigned, arguments: this.argumentsOf(logged, parts) };
     if (role === 'open') this.open.set(logged.note.id, listed);

@@ -1,6 +1,6 @@
 import { LogChain, pruningReceipt, signHead, type KnownHeads, type LogEvent } from '@concordat/audit-log';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
-import { appoint, type KeySigner, type SignedAppointment } from '@concordat/guards';
+import { appoint, type KeySigner, signValue, type SignedAppointment } from '@concordat/guards';
 import { createEpochTable, digest, nodeId, swarmId, toHex, type Genesis } from '@concordat/protocol';
 import { LOG_FORMAT, logText, readLogText, type LogFile } from './log-text';
 import { ENTRY_PROOF_FORMAT, verifyEntry, verifyLogFile } from './verify-log';
@@ -165,5 +165,46 @@ describe('an audit log file with archived entries', () => {
   ])('is invalid if one of them is %s', (_, rest, reason) => {
     const verdict = verifyLogFile({ ...file, archive: [keptAt(1), ...rest] }, genesis, primitives);
     expect(verdict).toEqual({ holds: false, reason: expect.stringContaining(reason) as string });
+  });
+});
+
+describe('an audit log file with damaged entries', () => {
+  const ranges = [{ from: 3, through: 4, since: 2, until: 5, accepted: false }];
+  const statement = (signer = logger, size = 9) =>
+    signValue('log-damage', id, { root: headAt(size).value.root, ranges }, signer);
+  const placeholder = (index: number, of = index): string =>
+    JSON.stringify({ damaged: toHex(chain.tree.leaf(of)), index });
+  const stated = { ...header, damage: statement() };
+  const rest = entries.with(3, placeholder(3)).with(4, placeholder(4));
+  const judge = (file: LogFile) =>
+    verifyLogFile(readLogText(logText(file)) as LogFile, genesis, primitives, [headAt(4).value]);
+
+  it('verifies against known heads, and reports the range', () => {
+    expect(judge({ header: stated, entries: rest })).toMatchObject({ holds: true, size: 9, damaged_ranges: ranges });
+  });
+
+  const widened = { ...statement(), value: { ...statement().value, ranges: [{ ...ranges[0]!, through: 5 }] } };
+  it.each<[string, LogFile, RegExp]>([
+    ['no statement of the logger', { header, entries: rest }, /entry 3 is omitted/],
+    [
+      'a placeholder outside the range',
+      { header: stated, entries: rest.with(7, placeholder(7)) },
+      /entry 7 is omitted/,
+    ],
+    ['a widened range', { header: { ...header, damage: widened }, entries: rest.with(5, placeholder(5)) }, /^damage/],
+    ['a statement by another key', { header: { ...header, damage: statement(thief) }, entries: rest }, /^damage/],
+    [
+      'the statement of another export',
+      { header: { ...header, damage: statement(logger, 8) }, entries: rest },
+      /^damage/,
+    ],
+    ['a wrong hash', { header: stated, entries: rest.with(3, placeholder(3, 2)) }, /do not match the root/],
+    [
+      'a placeholder with the index of the range',
+      { header: stated, entries: entries.with(7, placeholder(3, 7)) },
+      /found entry 3/,
+    ],
+  ])('is invalid with %s', (_, file, reason) => {
+    expect(judge(file)).toEqual({ holds: false, reason: expect.stringMatching(reason) as string });
   });
 });

@@ -1,7 +1,9 @@
 import {
   isIncluded,
+  limitRanges,
   type LogEntry,
   type LogHead,
+  mergeRanges,
   readEntry,
   signedHead,
   signedTicketPage,
@@ -92,7 +94,11 @@ export class TicketListCheck {
     must(from === this.next && next > from, `${name} is missing`);
     const isSameQuery = from === 0 || canonicalJson(query) === canonicalJson(this.query);
     must(isSameQuery && root === this.head.value.root, `${name} belongs to another list`);
-    if (from === 0) this.caveats = caveats;
+    // The logger may find damage while it searches any page.
+    const damaged = limitRanges(
+      mergeRanges([this.caveats, caveats].flatMap(({ damaged_ranges: ranges }) => ranges ?? [])),
+    );
+    this.caveats = { ...(from === 0 ? caveats : this.caveats), ...(damaged.length > 0 && { damaged_ranges: damaged }) };
     this.query = query;
     this.next = next;
     this.expected = indexes.toReversed();

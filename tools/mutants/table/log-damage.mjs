@@ -1,0 +1,73 @@
+import { patch, test } from './build.mjs';
+
+/** @import { Mutant } from '../types' */
+
+/**
+ * Mutants of the rules by which damage to the audit log is stated, and cannot hide an entry.
+ *
+ * @type {readonly Mutant[]}
+ */
+export const LOG_DAMAGE = [
+  {
+    name: 'altered-entry-served',
+    section: '12',
+    rule: 'A read compares each entry with its hash.',
+    patches: [patch('storage/audit-log/log-segment', 'if (!this.isLeaf(index, text)) {', 'if (text.length < 0) {')],
+    killers: [test('storage/audit-log/damaged-files', 'a read finds an altered entry')],
+  },
+  {
+    name: 'stored-hash-unverified',
+    section: '12',
+    rule: 'A stored leaf hash is used only with a valid MAC.',
+    patches: [patch('storage/audit-log/leaf-file', 'record.equals(this.recordOf(index, leaf))', 'record.length > 0')],
+    killers: [test('storage/audit-log/damaged-files', 'a hash without a valid MAC')],
+  },
+  {
+    name: 'written-to-deleted-file',
+    section: '12',
+    rule: 'The logger appends only to the file that it has written.',
+    patches: [patch('storage/audit-log/entry-files', 'file?.size() === last.bytes', 'file !== undefined')],
+    killers: [test('storage/audit-log/damaged-files', 'entries are not lost if they are written after')],
+  },
+  {
+    name: 'archived-entry-unverified',
+    section: '12',
+    rule: "A read verifies each archived entry's proof.",
+    patches: [patch('storage/audit-log/log-archive', ' && isProvenBy(hash, receipts, kept)', '')],
+    killers: [test('storage/audit-log/damaged-archive', 'by an altered entry')],
+  },
+  {
+    name: 'archived-entry-deleted-silently',
+    section: '12',
+    rule: 'A start compares the archive with its inventory.',
+    patches: [patch('storage/audit-log/open-archive', ' && indexes.every((index) => listed.has(index))', '')],
+    killers: [test('storage/audit-log/damaged-archive', 'deleted with its summary')],
+  },
+  {
+    name: 'placeholder-anywhere',
+    section: '12',
+    rule: 'A placeholder is valid only inside a signed range.',
+    patches: [patch('client/protection/log-verifier', 'unstated === undefined,', 'true,')],
+    killers: [test('client/protection/verify-log')],
+  },
+  {
+    name: 'damage-unsigned',
+    section: '12',
+    rule: "The damaged ranges of an export need the logger's signature.",
+    patches: [
+      patch(
+        'client/protection/log-verifier',
+        "isSignedByItsKey('log-damage', id, damage, primitives.verifySignature)",
+        'true',
+      ),
+    ],
+    killers: [test('client/protection/verify-log')],
+  },
+  {
+    name: 'list-hides-damage',
+    section: '12',
+    rule: 'A list of tickets states the damaged ranges of its period.',
+    patches: [patch('audit-log/damage', 'until >= since', 'until < since')],
+    killers: [test('memory-logger/api/damaged-log')],
+  },
+];
