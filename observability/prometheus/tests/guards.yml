@@ -29,6 +29,58 @@ tests:
         exp_samples:
           - { labels: '{alertname="LogDamaged"}', value: 1 }
 
+  - name: the logger does not log, and then continues
+    interval: 1m
+    input_series:
+      - { series: 'audit_log_stopped{swarm="s", service="memory-logger", node="log"}', values: '0x2 1x15 0x10' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="LogNotWritten"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples: []
+
+  - name: the logger's target disappears, and then returns
+    interval: 1m
+    input_series:
+      - { series: 'audit_log_size{swarm="s", service="memory-logger", node="log"}', values: '7x2 stale _x15 7x10' }
+      - { series: 'up{swarm="s", service="consensus-node", node="n0"}', values: '1x30' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="LogNotWritten"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples: []
+
+  - name: a whole swarm is removed
+    interval: 1m
+    input_series:
+      - { series: 'audit_log_size{swarm="s", service="memory-logger", node="log"}', values: '7x2 stale' }
+      - { series: 'up{swarm="s", service="consensus-node", node="n0"}', values: '1x2 stale' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+
+  - name: a swarm has no logger
+    interval: 1m
+    input_series:
+      - { series: 'up{swarm="s", service="consensus-node", node="n0"}', values: '1x30' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+
   - name: the audit log drops decisions early
     interval: 1m
     input_series:

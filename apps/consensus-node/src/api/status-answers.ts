@@ -16,6 +16,7 @@ import { type DecisionStatistics } from '@concordat/storage';
 import { type DiskReport } from '../disk/member-disk';
 import { type DiagnosticsPort, type LogPort, type SharedStatePort } from '../member/member-port';
 import { stateBytesMax } from '../member/memory-budget';
+import { isPublicProblem } from '../member/logger-watch';
 import { timeProblems } from '../member/time-problems';
 import { brokerProblemOf, ownView, whyIdle } from '../member/unready';
 import { type ReaderId } from './scoped-reads';
@@ -53,7 +54,7 @@ export function healthAnswer(member: LogPort & DiagnosticsPort): AnswerOf<'get_h
   return {
     status: brokerProblem !== undefined && swarm.health === 'healthy' ? 'degraded' : statusOf(member),
     broker_problem: brokerProblem ?? null,
-    problems: member.problems(),
+    problems: member.problems().filter(isPublicProblem),
     swarm_id: member.swarmId,
     node_id: nodeId,
     current_view: state.view,
@@ -116,7 +117,7 @@ export function clusterStatusAnswer(
     can_tolerate_more_failures: swarm.canLoseOneMore && swarm.split === undefined,
     consensus_possible: swarm.consensusPossible && swarm.split === undefined,
     status: statusOf(member),
-    problems: member.problems(),
+    problems: member.problems().filter((problem) => reader === undefined || isPublicProblem(problem)),
     connectivity: connectivityAnswer(committee, swarm.connectivity),
     node_statuses: swarm.members.map(nodeStatus),
     current_leader: committee.member(state.leader)?.nodeId ?? '',

@@ -1,3 +1,4 @@
+import { askMembers } from '@concordat/client';
 import { heartbeatMaxMs } from '@concordat/consensus';
 import { NatsBus, NatsServiceStrategy } from '@concordat/nats';
 import { CONFIG, LOGGER, type Logger, METRICS, Problems } from '@concordat/service';
@@ -8,6 +9,7 @@ import { watchServers } from '../member/broker-trouble';
 import { byzantineProblems } from '../member/byzantine-problems';
 import { GenesisWatch } from '../member/genesis-watch';
 import { ExpiryWatch } from '../member/expiry-watch';
+import { LoggerWatch } from '../member/logger-watch';
 import { memoryProblems } from '../member/memory-budget';
 import { PolicyWatch } from '../member/policy-watch';
 import { splitProblems } from '../member/split-report';
@@ -33,6 +35,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private readonly expiryWatch: ExpiryWatch;
   private readonly policyWatch: PolicyWatch;
   private readonly genesisWatch: GenesisWatch;
+  private readonly loggerWatch: LoggerWatch;
 
   constructor(
     @Inject(CONFIG) private readonly config: NodeConfig,
@@ -47,6 +50,15 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     this.expiryWatch = new ExpiryWatch(member, logger);
     this.policyWatch = new PolicyWatch(member, logger);
     this.genesisWatch = new GenesisWatch(member, member.peerBus);
+    this.loggerWatch = new LoggerWatch(
+      {
+        tables: () => member.epochs.all.map(({ table }) => table),
+        heads: () => member.logHeads().all,
+        hasQuorum: () => member.halt === undefined && member.swarm().health !== 'partitioned',
+        monotonicMs: () => performance.now(),
+      },
+      askMembers(bus, member.genesis.swarm),
+    );
     // A halted member ignores its peers, so their silence is no problem of its own.
     problems.add(() =>
       member.halt === undefined
@@ -59,6 +71,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     metrics.sampleBeforeScrape(() => metrics.shares.clientsExpiring.set(this.expiryWatch.count));
     problems.add(() => this.policyWatch.problems());
     metrics.sampleBeforeScrape(() => metrics.shares.policiesUnsatisfiable.set(this.policyWatch.count));
+    problems.add(() => this.loggerWatch.problems());
     problems.add(() => member.disk.problems());
     problems.add(() =>
       memoryProblems(member.memory, member.shared.view.limits.bytes, member.shared.view.idempotencyBytes),
@@ -101,6 +114,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private check(): void {
     this.member.sweep();
     if (this.member.halt === undefined) this.genesisWatch.check();
+    this.loggerWatch.check();
     this.member.quotas.check(performance.now());
     this.expiryWatch.check(performance.now());
     this.policyWatch.check(performance.now());

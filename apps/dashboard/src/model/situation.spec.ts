@@ -50,6 +50,20 @@ describe("the dashboard's text summary of the cluster status", () => {
       'The members report different states',
       'a versus b',
     ],
+    [
+      'a logger that does not log',
+      swarm(4, { 1: down }, { problems: [{ code: 'log_not_written', message: 'the logger is frozen' }] }),
+      'bad',
+      'The audit log is not being written',
+      'The logger is frozen. node-1 is down, decisions continue.',
+    ],
+    [
+      'a damaged audit log',
+      swarm(4, {}, { problems: [{ code: 'log_damaged', message: 'entry 4 is lost' }] }),
+      'bad',
+      'The audit log is damaged',
+      'Entry 4 is lost. All four members agree.',
+    ],
     ['a lagging member', swarm(4, { 1: { state: 'behind' } }), 'good', 'node-1 is catching up', 'Any one of them'],
     [
       'a lost quorum',

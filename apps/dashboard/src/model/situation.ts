@@ -98,6 +98,27 @@ export function situationOf(answer: PageAnswer | undefined, connection: Connecti
   if (split !== undefined) return { tone: 'bad', headline: 'The members report different states', detail: split };
   const margin = faultMargin(status);
   if (margin.missing > 0) return stopped(status, margin);
+  const members = deciding(status, margin);
+  const log = logTrouble(status);
+  if (log === undefined) return members;
+  return {
+    tone: 'bad',
+    headline: log.headline,
+    detail: `${log.messages.join(' ')} ${members.headline}. ${members.detail}`,
+  };
+}
+
+/** Returns what is wrong with the swarm's audit logs, according to the member that reports the status. */
+export function logTrouble(status: SwarmStatus): { headline: string; messages: string[] } | undefined {
+  const messages = messagesOf(status, 'log_not_written', 'log_damaged').map(
+    (message) => `${message.charAt(0).toUpperCase()}${message.slice(1)}.`,
+  );
+  if (messages.length === 0) return undefined;
+  const isStopped = messagesOf(status, 'log_not_written').length > 0;
+  return { headline: isStopped ? 'The audit log is not being written' : 'The audit log is damaged', messages };
+}
+
+function deciding(status: SwarmStatus, margin: FaultMargin): Situation {
   const liars = status.node_statuses.filter(({ state, isolated }) => state === 'byzantine' || isolated);
   const away = status.node_statuses.filter(({ state }) => state === 'unreachable');
   const behind = status.node_statuses.filter(({ state }) => state === 'behind');

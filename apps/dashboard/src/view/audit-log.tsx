@@ -1,5 +1,21 @@
+import { describeRange, parseLogName } from '@concordat/audit-log';
 import type { PageAnswer } from '../model/answers';
 import { grouped } from '../model/format';
+import { logTrouble } from '../model/situation';
+
+function intactText(log: PageAnswer['log']): string {
+  if (log === null) return 'unknown: the memory logger does not respond';
+  const ranges = log.damaged_ranges ?? [];
+  if (ranges.length > 0) return `no: it cannot read ${ranges.map(describeRange).join(', ')}`;
+  if (log.damage !== null) return 'no: it is damaged';
+  return parseLogName(log.log).restores > 0 ? 'no: it was restored with a gap' : 'yes';
+}
+
+function loggingText(log: PageAnswer['log']): string {
+  if (log === null) return 'unknown';
+  const { damage, not_logging_because: reason = damage } = log;
+  return reason === null ? 'yes' : 'no';
+}
 
 /** A card that shows the audit log's size and Merkle root, and how many of its entries the members have signed. */
 export function AuditLog({ answer: { log, log_heads: heads, status } }: { readonly answer: PageAnswer }) {
@@ -8,6 +24,12 @@ export function AuditLog({ answer: { log, log_heads: heads, status } }: { readon
   return (
     <section class="card record">
       <h2>Audit log</h2>
+      {status !== null &&
+        logTrouble(status)?.messages.map((message) => (
+          <p class="refusal" key={message}>
+            {message}
+          </p>
+        ))}
       {size === undefined ? (
         <p class="quiet">This server knows of no audit log.</p>
       ) : (
@@ -24,14 +46,10 @@ export function AuditLog({ answer: { log, log_heads: heads, status } }: { readon
           <dd>
             <code title={log?.root ?? witnessed?.root}>{(log?.root ?? witnessed?.root ?? '').slice(0, 20)}…</code>
           </dd>
+          <dt>Logging</dt>
+          <dd>{loggingText(log)}</dd>
           <dt>Intact</dt>
-          <dd>
-            {log === null
-              ? 'unknown: the memory logger does not respond'
-              : log.damage === null
-                ? 'yes'
-                : 'no: it is damaged'}
-          </dd>
+          <dd>{intactText(log)}</dd>
         </dl>
       )}
       <p class="hint">

@@ -16,8 +16,22 @@ groups:
           severity: critical
         annotations:
           summary: 'The audit log of {{ $labels.node }} was modified or damaged'
-          description: 'The audit log differs from what the logger wrote or the members witnessed. The logger writes no further entries.'
+          description: 'The audit log differs from what the logger wrote or the members witnessed. `concordat status` names the entries.'
           runbook: https://concordat.example/docs/operating/alerts.md#logdamaged
+      - alert: LogNotWritten
+        # The second condition covers a logger that is frozen, or whose target has disappeared with its pod.
+        expr: >-
+          max by (swarm) (audit_log_stopped{swarm!="", service="memory-logger"}) == 1
+          or ((count by (swarm) (last_over_time(audit_log_size{swarm!="", service="memory-logger"}[7d]))
+          unless on (swarm) audit_log_size{swarm!="", service="memory-logger"})
+          and on (swarm) up{swarm!="", service="consensus-node"} == 1)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A memory logger of {{ $labels.swarm }} does not log'
+          description: 'The members keep deciding, and delete old tickets and changes before the logger has recorded them.'
+          runbook: https://concordat.example/docs/operating/alerts.md#lognotwritten
       - alert: LogNotWitnessed
         expr: audit_log_unwitnessed_seconds{swarm!="", service="memory-logger"} > 300
         for: 1m

@@ -1,4 +1,4 @@
-import { parseLogName } from '@concordat/audit-log';
+import { describeRange, parseLogName } from '@concordat/audit-log';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { searchAt } from '../../feed/log-entries';
@@ -56,6 +56,11 @@ export function SearchResults({ title, answer, kind, none, list, children }: Sea
             <p class="caveat">
               The log may lack tickets or changes of this period.{' '}
               <Link to={{ view: 'log', kind: 'gap', logger }}>Show the gaps</Link>
+            </p>
+          )}
+          {found.damaged_ranges !== undefined && (
+            <p class="caveat">
+              The log is damaged, so this search omits {found.damaged_ranges.map(describeRange).join(', ')}.
             </p>
           )}
           {found.entries.length === 0 ? <p role="status">{none}</p> : rows}

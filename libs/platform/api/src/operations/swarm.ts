@@ -40,6 +40,8 @@ const PROBLEM_CODES = [
   'client_expiring',
   'policy_unsatisfiable',
   'limit_exceeds_memory',
+  'log_not_written',
+  'log_damaged',
 ] as const;
 /** The kinds of problem that a process reports. */
 export type ProblemCode = (typeof PROBLEM_CODES)[number];
