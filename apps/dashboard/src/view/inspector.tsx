@@ -17,7 +17,7 @@ async function check(id: string) {
 }
 
 function Proof({ decision, verdict, tookMs }: Verdict) {
-  const certificate: Readonly<Record<string, unknown>> = decision.certificate ?? {};
+  const certificate: Readonly<Record<string, unknown>> = decision.certificate;
   // Show the value exactly as it was proposed, because parsing it in JavaScript may lose data.
   const valueText = verdict.holds ? verdict.value_text : undefined;
   return (
