@@ -52,3 +52,9 @@ export const grouped = (count: number): string => String(Math.round(count)).repl
 /** Formats a rate, with one decimal place if it is below 10. */
 export const rateText = (perSecond: number): string =>
   perSecond >= 10 || Number.isInteger(perSecond) ? grouped(perSecond) : perSecond.toFixed(1);
+
+/** Formats a time in UTC, such as `2027-01-09 14:30:05`, so that all readers of a link see the same times. */
+export function utcText(ms: number): string {
+  const date = new Date(ms);
+  return Number.isNaN(date.getTime()) ? `${ms} ms after 1970` : date.toISOString().replace(/T(.{8}).*/, ' $1');
+}

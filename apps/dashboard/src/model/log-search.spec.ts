@@ -1,4 +1,5 @@
-import { searchIn, utcText } from './log-search';
+import { utcText } from './format';
+import { searchIn } from './log-search';
 
 const search = (query: string) => searchIn(new URLSearchParams(query));
 
@@ -27,5 +28,8 @@ it.each([
 });
 
 it('a time is shown in UTC, and as a number if it is no date', () => {
-  expect([Date.UTC(2027, 0, 9, 23, 5, 7, 999), 9e15].map(utcText)).toEqual(['2027-01-09 23:05:07', '9000000000000000']);
+  expect([Date.UTC(2027, 0, 9, 23, 5, 7, 999), 9e15].map(utcText)).toEqual([
+    '2027-01-09 23:05:07',
+    '9000000000000000 ms after 1970',
+  ]);
 });

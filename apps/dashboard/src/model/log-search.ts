@@ -6,11 +6,6 @@ import { DAY_MS } from '@concordat/protocol';
 export type LogSearch = RequestOf<'search_page_log'>;
 
 const MINUTE_MS = 60_000;
-const TEXT_FIELDS = ['member', 'person', 'key', 'cause', 'logger'] as const;
-const NUMBER_FIELDS = ['ticket', 'before'] as const;
-
-/** Formats a time in UTC, such as `2027-01-09 14:30:05`, so that all readers of a link see the same times. */
-export const utcText = (ms: number): string => new Date(ms).toJSON()?.slice(0, 19).replace('T', ' ') ?? String(ms);
 
 /** Returns the start and the end of a day or minute in UTC, which is written as `2027-01-09` or `2027-01-09T14:30`. */
 function spanOf(name: string, text: string): { readonly start: number; readonly end: number } {
@@ -42,9 +37,18 @@ export function searchIn(place: URLSearchParams, fixedKind?: LogSearch['kind']):
   const since = given('since', (text) => spanOf('since', text).start);
   const until = given('until', (text) => spanOf('until', text).end);
   if ((since ?? 0) >= (until ?? Infinity)) throw new RangeError('the period ends before it begins');
-  const fields = [
-    ...TEXT_FIELDS.map((name) => [name, given(name, String)] as const),
-    ...NUMBER_FIELDS.map((name) => [name, given(name, (text) => wholeNumber(name, text))] as const),
-  ];
-  return { kind, since, until, ...Object.fromEntries(fields) };
+  const text = (name: string): string | undefined => given(name, String);
+  const number = (name: string): number | undefined => given(name, (digits) => wholeNumber(name, digits));
+  return {
+    kind,
+    since,
+    until,
+    member: text('member'),
+    person: text('person'),
+    key: text('key'),
+    cause: text('cause'),
+    logger: text('logger'),
+    ticket: number('ticket'),
+    before: number('before'),
+  };
 }

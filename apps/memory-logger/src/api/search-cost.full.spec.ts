@@ -39,7 +39,9 @@ async function entriesReadBy(search: () => Promise<{ entries: readonly unknown[]
   const read = jest.spyOn(log.files, 'read');
   const archived = jest.spyOn(ClassicLevel.prototype, 'getMany');
   expect((await search()).entries.length).toBeGreaterThan(0);
-  const lists = await Promise.all([...read.mock.results, ...archived.mock.results].map(({ value }) => value as []));
+  const lists = await Promise.all(
+    [...read.mock.results, ...archived.mock.results].map(({ value }) => value as Promise<[]>),
+  );
   return lists.flat().length;
 }
 

@@ -8,7 +8,7 @@ import {
 } from '@concordat/audit-log';
 import type { ClientNames } from '@concordat/shared-state/display-names';
 import { changeTitle } from '../../model/change-text';
-import { utcText } from '../../model/log-search';
+import { utcText } from '../../model/format';
 import { visible } from '../../model/state-text';
 import { Link } from '../link';
 import { Readable } from '../parts';
