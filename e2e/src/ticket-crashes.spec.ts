@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type LogEntry, type TicketNote, ticketNoteIn } from '@concordat/audit-log';
+import { type LogEntry, type TicketNote, isRunning, ticketNoteIn } from '@concordat/audit-log';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { isFinal, type Ticket, type TicketState } from '@concordat/shared-state';
@@ -170,7 +170,7 @@ describe('tickets in the audit log', () => {
       return notes.some((note) => 'revision' in note && note.revision === revision) ? notes : undefined;
     });
 
-  it("every ticket change is recorded once and in order, and only the last one has the ticket's arguments", async () => {
+  it('every ticket change is recorded once and in order, and has the arguments only once the ticket has started or ended', async () => {
     const { revision: last } = await operator.tickets.halt({ kind: 'brief' });
     const changes: object[] = [];
     for await (const change of agent.tickets.watch({ after: 0 })) {
@@ -184,7 +184,7 @@ describe('tickets in the audit log', () => {
     expect(await notesThrough(last)).toMatchObject(changes);
     for (const note of await notesThrough(last))
       expect(JSON.stringify(note).includes('DE00-private')).toBe(
-        note.about === 'ticket' && isFinal(note.state as TicketState),
+        note.about === 'ticket' && (isRunning(note.state) || isFinal(note.state as TicketState)),
       );
   });
 
