@@ -125,7 +125,7 @@ export const ADMITTED_CLIENTS = [
   ...killedBy(FREE, 'keeps a key that the client may no longer write', {
     'frees-protected-key': [FREE, "return 'kept_keys';", ';'],
   }),
-  ...killedBy(FREE, 'keeps exactly the tickets that may have run', {
+  ...killedBy(FREE, 'keeps exactly the tickets that may have run, or have a rejection', {
     'frees-done-ticket': [`${STATE}/tickets/ticket-handler`, '!isReplaceable(ticket, time)', 'registry.open.has(id)'],
   }),
   ...killedBy(LEDGER, "counts session keys against their owner's quota and its party's share", {

@@ -193,7 +193,7 @@ export const APPROVER_PAGE = [
     name: 'voted-tickets-shrink-first',
     section: '15.11',
     rule: 'Tickets with votes are the last to shrink early.',
-    patches: [patch('shared-state/retention/retention', 'Number(votes.length > 0)', '0')],
+    patches: [patch('shared-state/retention/shrinkables', 'Number(votes.length > 0)', '0')],
     killers: [test('shared-state/tickets/vote-index')],
   },
   {

@@ -69,7 +69,7 @@ const FEATURES_BY_PROTOCOL = {
     'voterIndex',
     'withdrawableInvitations',
   ],
-  6: ['attestationGroups', 'delegatedProposals', 'idleStateDigests', 'longTerms', 'ticketTimes'],
+  6: ['attestationGroups', 'delegatedProposals', 'earlierRejections', 'idleStateDigests', 'longTerms', 'ticketTimes'],
 };
 
 it('each feature keeps its first protocol', () => {

@@ -112,6 +112,8 @@ export const FIRST_PROTOCOL = {
   attestationGroups: 6,
   /** A session key can sign proposals on behalf of a client (Spec §9.14). */
   delegatedProposals: 6,
+  /** Members find and keep the rejections of a ticket's action or key, and lapsed tickets shrink early (Spec §15.13). */
+  earlierRejections: 6,
   /** The STATUS of an idle member may contain the digest of its state (Spec §3.6). */
   idleStateDigests: 6,
   /** A HotStuff leader has a term of many views, and a timeout certificate ends the term (Spec §4.6, §5). */

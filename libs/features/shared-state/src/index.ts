@@ -62,6 +62,14 @@ export { argumentsDigest, canonicalArguments, resultDigest } from './tickets/arg
 export { COST_RULE, POLICY_DEFAULTS, REMEMBER_MS, TICKET_BOUNDS } from './tickets/bounds';
 export { amountText, ruleFor } from './tickets/cost-terms';
 export { fullestBudgets } from './tickets/fullest';
+export {
+  type EarlierRejection,
+  type EarlierRejections,
+  NOT_SEARCHED,
+  rejectionsAmong,
+  rejectionsField,
+  rejectionsQuestion,
+} from './tickets/rejections';
 export { splitArguments } from './tickets/split-arguments';
 export {
   type Ask,

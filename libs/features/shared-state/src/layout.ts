@@ -31,6 +31,7 @@ export const SPACES = {
   voteGeneration: 0x56,
   cancelledCall: 0x58,
   invitation: 0x59,
+  rejected: 0x5a,
   attachment: 0x61,
   budget: 0x62,
   dropping: 0x64,

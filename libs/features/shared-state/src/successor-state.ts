@@ -6,6 +6,7 @@ import { History } from './history';
 import { keyBytes } from './keys';
 import { accountOfEntry, decodeEntryHead, SPACES, type Space } from './layout';
 import type { Limits } from './limits';
+import { CURSOR_KEYS } from './retention/backfill';
 import { Store } from './store';
 import { inheritTickets } from './tickets/inherit';
 
@@ -43,6 +44,7 @@ const INHERITED: readonly Space[] = [
   'ranAction',
   'shrinkable',
   'voted',
+  'rejected',
   'keyRecord',
   'recordExpiry',
 ];
@@ -78,6 +80,7 @@ export function hasUnsupportedData(hash: Hash, pages: Version | undefined, proto
   const terms = () => new Rules(new Store(hash, pages)).terms;
   const uses: readonly (readonly [ProtocolFeature, () => boolean])[] = [
     ['keyRecords', () => hasEntries(pages, SPACES.retention)],
+    ['earlierRejections', () => new Store(hash, pages).tree.get(CURSOR_KEYS.earlierRejections) !== undefined],
     ['keyReplacement', () => hasEntries(pages, SPACES.clientKey)],
     ['appRepairs', () => APP_REPAIRS.some((space) => hasEntries(pages, space))],
     ['appRepairs', () => apps().some((app) => app.lone_pause !== undefined)],

@@ -39,12 +39,12 @@ describe('freeing a client', () => {
     expect(bench.state.get('prod/model')).not.toBeNull();
   });
 
-  it('keeps exactly the tickets that may have run', () => {
+  it('keeps exactly the tickets that may have run, or have a rejection', () => {
     for (const state of TICKET_STATES) bench.ticketIn(state);
     bench.revokeClient('n0', 'agent');
-    expect(bench.run('n0', FREE)).toMatchObject({ tickets: 6, kept_tickets: 4 });
+    expect(bench.run('n0', FREE)).toMatchObject({ tickets: 5, kept_tickets: 5 });
     const kept = bench.state.tickets.registry.list({}).tickets.map(({ state }) => state);
-    expect(kept.sort()).toEqual(['done', 'failed', 'started', 'unsure']);
+    expect(kept.sort()).toEqual(['done', 'failed', 'refused', 'started', 'unsure']);
   });
 
   it('continues over several requests if one would do too much work', () => {

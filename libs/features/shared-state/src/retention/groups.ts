@@ -3,15 +3,18 @@ import type { Account } from '../clients/accounts';
 import { inSpace } from '../layout';
 import type { Store } from '../store';
 
-/** The `done` and `failed` tickets of one account and kind. Their records name the group, which is much shorter. */
+/**
+ * The tickets of one account and kind that have run, and from protocol 6 on the lapsed ones that may shrink early. Records
+ * name the group, which is much shorter.
+ */
 export interface Group {
   /** The id of the ticket with which the group began. */
   readonly id: number;
   readonly account: Account;
   readonly kind: string;
-  /** The number of whole tickets. */
+  /** The number of whole tickets that have run. */
   tickets: number;
-  /** The bytes that those tickets would free by shrinking. */
+  /** The bytes that the group's tickets would free by shrinking early. */
   shrinkableBytes: number;
   records: number;
   /** The tickets that have ended since the age clock had the value `countedSince`. */
@@ -99,7 +102,7 @@ export class Groups {
   flush(): void {
     if (this.changed.size === 0) return;
     for (const group of [...this.changed].sort((a, b) => a.id - b.id)) {
-      if (group.tickets + group.records === 0) this.delete(group);
+      if (group.tickets + group.records + group.shrinkableBytes === 0) this.delete(group);
       else this.write(group);
     }
     this.changed.clear();

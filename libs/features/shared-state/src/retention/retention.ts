@@ -1,16 +1,18 @@
-import { compareKey } from '@concordat/page-tree';
 import { DAY_MS, Reader, Writer, type Hash } from '@concordat/protocol';
 import type { Account } from '../clients/accounts';
-import { inSpace, storageKeyOf } from '../layout';
 import type { Store } from '../store';
 import type { Policies } from '../tickets/policies';
+import { RejectionIndex } from '../tickets/rejection-index';
+import { hasRejection } from '../tickets/rejections';
 import type { StoredArguments } from '../tickets/stored-arguments';
 import { droppingKey, type TicketRegistry } from '../tickets/ticket-registry';
 import { hasRun, type Ticket } from '../tickets/types';
 import { AgeClock } from './age-clock';
+import { Backfill, CURSOR_KEYS, firstEnded } from './backfill';
 import { countTicket, Groups, type Group } from './groups';
-import { KeyRecords, RECORD_BYTES, RUN_BYTES } from './key-records';
+import { KeyRecords } from './key-records';
 import { Periods } from './periods';
+import { Shrinkables } from './shrinkables';
 
 /** The components that hold ended tickets. */
 export interface RetentionParts {
@@ -31,25 +33,9 @@ interface Ended {
   readonly clock: number;
 }
 
-const DROPPING = inSpace('dropping').bytes();
-/** Holds the next entry of `dropping` to check for tickets of older protocols. It is empty when none is left. */
-const CURSOR_KEY = storageKeyOf('retention', 'cursor');
 const NOTHING = new Uint8Array(0);
-/** The size of a ticket's entries in `dropping` and `shrinkable`. */
-const INDEX_BYTES = 58;
-/** The position in a key of `shrinkable` of the bytes that order a group's tickets. */
-const RANK_OFFSET = 9;
 /** The tickets of a group of this size are due at multiples of this interval. */
 const BUSY = { tickets: 1000, intervalMs: 600_000 };
-
-const shrinkablesOf = ({ id }: Group): Writer => inSpace('shrinkable').u64(id);
-
-/** Tickets with votes sort last, so that automatic approvals cannot displace them. An id never uses its first byte. */
-function shrinkableKey(group: Group, { id, votes }: Ticket): Uint8Array {
-  const storageKey = shrinkablesOf(group).u64(id).bytes();
-  storageKey[RANK_OFFSET] = Number(votes.length > 0);
-  return storageKey;
-}
 
 /** From protocol 5 on, shrinks ended tickets to records of their keys, and later deletes those (Spec §15.11). */
 export class Retention {
@@ -57,20 +43,33 @@ export class Retention {
   readonly periods: Periods;
   readonly groups: Groups;
   readonly records: KeyRecords;
-  private hasAdoptedAll: boolean;
+  readonly rejections: RejectionIndex;
+  /** True from protocol 6 on, in which tickets with a rejection are indexed and kept whole (Spec §15.13). */
+  keepsRejections = false;
+  private readonly shrinkables: Shrinkables;
+  private readonly adoption: Backfill;
+  private readonly reindexing: Backfill;
 
   constructor(private readonly parts: RetentionParts) {
-    const { store, hash, policies } = parts;
+    const { store, hash, registry, policies } = parts;
     this.clock = new AgeClock(store);
     this.periods = new Periods(store, policies);
     this.groups = new Groups(store);
     this.records = new KeyRecords(store, hash, this.groups);
-    this.hasAdoptedAll = store.tree.get(CURSOR_KEY)?.length === 0;
+    this.rejections = new RejectionIndex(store, hash);
+    this.shrinkables = new Shrinkables(store, registry, this.groups);
+    this.adoption = new Backfill(store, CURSOR_KEYS.keyRecords);
+    this.reindexing = new Backfill(store, CURSOR_KEYS.earlierRejections);
   }
 
   /** False while the index of actions may lack tickets that ended before the upgrade to protocol 5. */
   get isIndexed(): boolean {
-    return this.hasAdoptedAll || this.firstFrom(DROPPING) === undefined;
+    return this.adoption.isDone || firstEnded(this.parts.store) === undefined;
+  }
+
+  /** True if the index of rejections has all ended tickets, also those from before the upgrade to protocol 6. */
+  get hasAllRejections(): boolean {
+    return this.reindexing.isDone;
   }
 
   /**
@@ -98,9 +97,10 @@ export class Retention {
    */
   maintain(time: number, max: number): boolean {
     this.clock.advance(time);
-    const hasAdopted = !this.hasAdoptedAll && this.adoptOlder(time, max);
+    const hasAdopted = !this.adoption.isDone && this.adoptOlder(time, max);
+    const hasReindexed = this.keepsRejections && !this.reindexing.isDone && this.reindexOlder(time, max);
     const hasShrunk = this.shrinkDue(time, max);
-    return this.forgetDue(time, max) || hasShrunk || hasAdopted;
+    return this.forgetDue(time, max) || hasShrunk || hasAdopted || hasReindexed;
   }
 
   /** Shrinks up to `max` of an account's oldest tickets whose policies allow that. Returns false if there are none. */
@@ -108,41 +108,45 @@ export class Retention {
     const { store, policies } = this.parts;
     const groups = [...this.groups.of(account)];
     store.steps += groups.length;
-    const oldest = new Map<Group, Uint8Array>();
-    const findOldest = (group: Group): void => {
-      const [first] = store.below(shrinkablesOf(group).bytes());
-      if (first === undefined) oldest.delete(group);
-      else oldest.set(group, first[0].subarray(RANK_OFFSET));
-    };
-    for (const group of groups) if (policies.of(group.kind)?.shrink_early === true) findOldest(group);
-    const hasAny = oldest.size > 0;
-    for (let left = max; left > 0 && oldest.size > 0; left--) {
-      const [group, rank] = [...oldest].reduce((one, other) => (compareKey(one[1], other[1]) < 0 ? one : other));
-      const id = new Reader(Uint8Array.of(0, ...rank.subarray(1))).u64();
-      const dueAt = new Reader(store.tree.get(shrinkablesOf(group).raw(rank).bytes()) ?? NOTHING).u64();
-      this.shrink(this.endedAt(droppingKey(dueAt, id), time), { isEarly: true });
-      findOldest(group);
-    }
-    return hasAny;
+    const allowed = groups.filter((group) => policies.of(group.kind)?.shrink_early === true);
+    return this.shrinkables.takeFirst(allowed, max, (storageKey) => {
+      const ended = this.endedAt(storageKey, time);
+      // Protocol 5 listed tickets with a rejection, and the pass after the upgrade may not have reached this one.
+      if (this.mayShrinkEarly(ended.ticket)) this.shrink(ended, { isEarly: true });
+      else this.index(ended);
+    });
+  }
+
+  /** Deletes an ended ticket, and the entries that refer to it. `storageKey` is its entry in `dropping`. */
+  delete(ticket: Ticket, storageKey: Uint8Array): void {
+    const { registry, storedArguments } = this.parts;
+    const account = registry.accountOf(ticket.id);
+    this.shrinkables.remove(ticket, account);
+    this.rejections.remove(ticket, account);
+    registry.delete(ticket, storageKey);
+    storedArguments.drop(ticket);
+  }
+
+  private mayShrinkEarly(ticket: Ticket): boolean {
+    if (!this.keepsRejections) return hasRun(ticket);
+    return (hasRun(ticket) || ticket.state === 'lapsed') && !hasRejection(ticket);
   }
 
   private adoptOlder(time: number, max: number): boolean {
-    const { store } = this.parts;
     const wasIndexed = this.isIndexed;
-    let next = this.firstFrom(store.tree.get(CURSOR_KEY) ?? DROPPING);
-    for (let left = max; left > 0 && next !== undefined; left--) {
-      this.endedAt(next, time);
-      next = this.firstFrom(Uint8Array.of(...next, 0));
-    }
-    store.tree.put(CURSOR_KEY, next ?? NOTHING);
-    this.hasAdoptedAll = next === undefined;
+    this.adoption.advance(max, (storageKey) => this.endedAt(storageKey, time));
     return !wasIndexed;
+  }
+
+  private reindexOlder(time: number, max: number): boolean {
+    this.reindexing.advance(max, (storageKey) => this.index(this.endedAt(storageKey, time)));
+    return this.reindexing.isDone;
   }
 
   private shrinkDue(time: number, max: number): boolean {
     let hasShrunk = false;
     for (let left = max; left > 0; left--) {
-      const first = this.firstFrom(DROPPING);
+      const first = firstEnded(this.parts.store);
       if (first === undefined || new Reader(first.slice(1)).u64() > time) break;
       const ended = this.endedAt(first, time);
       const dueAt = ended.time + this.periods.of(ended.ticket).keepMs;
@@ -186,58 +190,53 @@ export class Retention {
     return ended;
   }
 
-  /** Stores the time of a ticket's end, and indexes its votes. If it has run, indexes its action, and returns its group. */
+  /** Stores the time of a ticket's end, and indexes it. If it has run, also indexes its action, and returns its group. */
   private adopt(ended: Ended): Group | undefined {
     const { ticket } = ended;
     const account = this.parts.registry.accountOf(ticket.id);
-    const group = hasRun(ticket) ? this.groups.groupOf(account, ticket) : undefined;
-    this.schedule(ended, account, group);
+    this.schedule(ended);
     this.parts.registry.votes.add(ticket, account);
-    if (group === undefined) return undefined;
+    if (!hasRun(ticket)) return undefined;
+    const group = this.groups.groupOf(account, ticket);
     this.records.addRun(ticket, group);
-    this.groups.change(group, { tickets: 1, shrinkableBytes: this.shrinkableBytes(ticket, account) });
+    this.groups.change(group, { tickets: 1 });
     return group;
   }
 
-  private schedule({ ticket, dueAt, time, clock }: Ended, account: Account, group: Group | undefined): void {
-    const { store } = this.parts;
-    store.set(droppingKey(dueAt, ticket.id), new Writer(16).u64(time).u64(clock).bytes(), account);
-    if (group !== undefined) store.set(shrinkableKey(group, ticket), new Writer(8).u64(dueAt).bytes(), account);
+  private schedule(ended: Ended): void {
+    const { store, registry } = this.parts;
+    const { ticket, dueAt, time, clock } = ended;
+    const value = new Writer(16).u64(time).u64(clock).bytes();
+    store.set(droppingKey(dueAt, ticket.id), value, registry.accountOf(ticket.id));
+    this.index(ended);
+  }
+
+  /** Writes the entries whose rules differ between protocols 5 and 6. Repeating this changes nothing. */
+  private index({ ticket, dueAt }: Ended): void {
+    const account = this.parts.registry.accountOf(ticket.id);
+    if (this.mayShrinkEarly(ticket)) this.shrinkables.set(ticket, account, dueAt);
+    else this.shrinkables.remove(ticket, account);
+    if (this.keepsRejections) this.rejections.add(ticket, account);
   }
 
   private postpone(ended: Ended, dueAt: number): void {
     const { store, registry } = this.parts;
-    const { ticket } = ended;
-    const account = registry.accountOf(ticket.id);
-    store.remove(droppingKey(ended.dueAt, ticket.id), account);
-    this.schedule({ ...ended, dueAt }, account, hasRun(ticket) ? this.groups.groupOf(account, ticket) : undefined);
+    store.remove(droppingKey(ended.dueAt, ended.ticket.id), registry.accountOf(ended.ticket.id));
+    this.schedule({ ...ended, dueAt });
   }
 
-  /** Deletes a ticket. One that shrinks early leaves a record even if its key may be reused after `keep_ms`. */
+  /** Deletes a ticket. One that has run and shrinks early leaves a record even if its key may be reused after `keep_ms`. */
   private shrink({ ticket, dueAt, clock }: Ended, { isEarly }: { isEarly: boolean }): void {
-    const { store, registry, storedArguments } = this.parts;
     if (hasRun(ticket)) {
-      const account = registry.accountOf(ticket.id);
+      const account = this.parts.registry.accountOf(ticket.id);
       const group = this.groups.groupOf(account, ticket);
       const { keepMs, rememberMs } = this.periods.of(ticket);
-      store.remove(shrinkableKey(group, ticket), account);
-      this.groups.change(group, { tickets: -1, shrinkableBytes: -this.shrinkableBytes(ticket, account) });
+      // The order of the changes to the tree determines its pages, and with them the state's digest.
+      this.shrinkables.remove(ticket, account);
+      this.groups.change(group, { tickets: -1 });
       if (isEarly || rememberMs > 0) this.records.add(ticket, group, clock, Math.max(keepMs, rememberMs));
       else this.records.removeRun(ticket, group);
     }
-    registry.delete(ticket, droppingKey(dueAt, ticket.id));
-    storedArguments.drop(ticket);
-  }
-
-  private shrinkableBytes(ticket: Ticket, account: Account): number {
-    const { registry } = this.parts;
-    return (
-      registry.storedBytes(ticket, account) + registry.votes.bytesOf(ticket) + INDEX_BYTES + RUN_BYTES - RECORD_BYTES
-    );
-  }
-
-  private firstFrom(storageKey: Uint8Array): Uint8Array | undefined {
-    const [first] = this.parts.store.below(DROPPING, storageKey);
-    return first?.[0];
+    this.delete(ticket, droppingKey(dueAt, ticket.id));
   }
 }

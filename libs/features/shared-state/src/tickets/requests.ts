@@ -1,4 +1,5 @@
 import type { Renewal } from '../expiry';
+import type { EarlierRejections } from './rejections';
 import type { Tolerance } from './similar-arguments';
 import type { End, Halt, HaltScope, Policy, PolicyTerms, Ticket, TicketBudget, TicketState } from './types';
 
@@ -181,12 +182,16 @@ export interface TicketOutcomes {
    * The pages together have all equal tickets that are started or unsure. The last page, whose `next` is null, adds the
    * three newest that have run and the three newest that wait; `more` is true if there are older ones. `indexed` is
    * false for a short time after the upgrade to protocol 5, while tickets that ran before it may be missing.
+   *
+   * From protocol 6 on, the last page of a request with `ticket` also has that ticket's `rejections`, unless members
+   * still index the tickets that ended before the upgrade.
    */
   equal_tickets: {
     readonly tickets: readonly Ticket[];
     readonly next: number | null;
     readonly more: boolean;
     readonly indexed: boolean;
+    readonly rejections?: EarlierRejections;
   };
   /**
    * `next` is the value to pass as `before` to get the next result page, or null on the last page. A page may be empty

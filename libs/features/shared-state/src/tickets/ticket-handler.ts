@@ -15,6 +15,8 @@ import { Halts } from './halts';
 import { LargeArguments } from './large-arguments';
 import { isReplaceable, Lifecycle, wrongState } from './lifecycle';
 import { Policies } from './policies';
+import { searchRejections } from './rejection-search';
+import { hasRejection } from './rejections';
 import type { Ask, EqualTickets, FindTicket, TicketOperation } from './requests';
 import type { TicketParts } from './named-store';
 import type { StoredArguments } from './stored-arguments';
@@ -69,12 +71,14 @@ export class TicketHandler implements TicketView {
     this.retention = new Retention({ store: parts.store, hash: basis.hash, registry, policies, storedArguments });
     this.lookup = new TicketLookup(registry, this.retention.records);
     this.hasRecords = supports(basis.committee.table, 'keyRecords');
+    this.retention.keepsRejections = supports(basis.committee.table, 'earlierRejections');
     this.lifecycle = this.lifecycleOf(basis);
   }
 
   /** Continues in the next epoch, whose members vote on expiry. */
   beginEpoch(basis: Pick<Basis, 'hash' | 'committee'>): void {
     this.hasRecords = supports(basis.committee.table, 'keyRecords');
+    this.retention.keepsRejections = supports(basis.committee.table, 'earlierRejections');
     this.lifecycle = this.lifecycleOf(basis);
   }
 
@@ -114,7 +118,8 @@ export class TicketHandler implements TicketView {
 
   /**
    * Frees the ticket of an entry in the key space `open` or `dropping`, if a revoked client requested it (Spec §17.5). A
-   * ticket that may have run is kept, because its ticket key prevents a second run.
+   * ticket that may have run is kept, because its ticket key prevents a second run. From protocol 6 on, so is a ticket
+   * with a rejection, which a party could otherwise erase by replacing its client.
    */
   free(client: Caller, storageKey: Uint8Array, time: number): 'tickets' | 'kept_tickets' | undefined {
     const { registry, parts } = this;
@@ -129,9 +134,9 @@ export class TicketHandler implements TicketView {
       return undefined;
     }
     if (!isReplaceable(ticket, time)) return 'kept_tickets';
+    if (this.retention.keepsRejections && hasRejection(ticket)) return 'kept_tickets';
     parts.store.revision++;
-    registry.delete(ticket, storageKey);
-    this.large.stored.drop(ticket);
+    this.retention.delete(ticket, storageKey);
     return 'tickets';
   }
 
@@ -236,7 +241,9 @@ export class TicketHandler implements TicketView {
     if (request.ticket !== undefined && (own === undefined || !scope.hasTicket(own)))
       return fail('UNKNOWN_TICKET', 'no_such_ticket', { ticket: request.ticket });
     const searched = { store: parts.store, registry, lookup, storedArguments: large.stored };
-    return { ...new EqualSearch(searched, request, own, scope).run(), indexed: retention.isIndexed };
+    const found = { ...new EqualSearch(searched, request, own, scope).run(), indexed: retention.isIndexed };
+    if (own === undefined || found.next !== null || !retention.hasAllRejections) return found;
+    return { ...found, rejections: searchRejections({ ...searched, index: retention.rejections }, own, scope) };
   }
 
   private ask(caller: Caller, request: Ask, time: number, scope: Scope): object {

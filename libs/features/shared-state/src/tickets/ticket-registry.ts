@@ -50,6 +50,9 @@ export const BYTES_PER_STEP = 64;
 export const ticketBytes = (ticket: Ticket): number =>
   encodeJson(ticket).length + keyIndexKey(ticket.kind, ticket.key).length + INDEX_BYTES;
 
+/** Returns the size of the entry that finds a ticket by its key. */
+export const keyEntryBytes = ({ kind, key }: Ticket): number => keyIndexKey(kind, key).length + 8;
+
 const isRunning = ({ state }: Ticket): boolean => state === 'started' || state === 'unsure';
 
 function matches(ticket: Ticket, { state, kind, party }: TicketFilter): boolean {
@@ -111,6 +114,12 @@ export class TicketRegistry {
     return open ?? (stored && (decodeJson(stored) as Ticket));
   }
 
+  /** Returns the id of the newest ticket with this kind and ticket key. */
+  idWith(kind: string, key: string): number | undefined {
+    const stored = this.parts.store.tree.get(keyIndexKey(kind, key));
+    return stored && new Reader(stored).u64();
+  }
+
   find(kind: string, key: string): Ticket | undefined {
     const id = this.idWith(kind, key);
     return id === undefined ? undefined : this.get(id);
@@ -137,12 +146,11 @@ export class TicketRegistry {
     return Array.from(this.waiting.get(digest) ?? [], (id) => this.stored(id));
   }
 
-  /** Returns the size of a stored ticket, with the entries for its key and its account. */
-  storedBytes({ id, kind, key }: Ticket, account: Account): number {
+  /** Returns the size of a stored ticket, with the entry for its account. */
+  storedBytes({ id }: Ticket, account: Account): number {
     const storageKey = storageKeyIn('ticket', id);
     const ofAccount = account === POOL_ACCOUNT ? 0 : storageKey.length + account.length;
-    const ofKey = keyIndexKey(kind, key).length + 8;
-    return storageKey.length + (this.parts.store.tree.valueLength(storageKey) ?? 0) + ofKey + ofAccount;
+    return storageKey.length + (this.parts.store.tree.valueLength(storageKey) ?? 0) + ofAccount;
   }
 
   list(filter: Omit<ListTickets, 'op'>, scope = UNRESTRICTED): TicketOutcomes['list_tickets'] {
@@ -263,6 +271,13 @@ export class TicketRegistry {
     return ticket;
   }
 
+  /** Like `stored`, and counts the work of reading the ticket. */
+  examine(id: number): Ticket {
+    const { store } = this.parts;
+    store.steps += Math.ceil((store.tree.valueLength(storageKeyIn('ticket', id)) ?? 0) / BYTES_PER_STEP);
+    return this.stored(id);
+  }
+
   /** Yields the tickets that a list must examine, newest first, each with the bytes that count as work. */
   private *candidates(
     { state, voter }: Omit<ListTickets, 'op'>,
@@ -277,11 +292,6 @@ export class TicketRegistry {
     const space = state === 'open' || (state !== undefined && !isFinal(state)) ? 'open' : 'ticket';
     for (const [storageKey, stored] of store.below(inSpace(space).bytes(), storageKeyIn(space, before - 1)))
       yield [idAt(storageKey), stored.length];
-  }
-
-  private idWith(kind: string, key: string): number | undefined {
-    const stored = this.parts.store.tree.get(keyIndexKey(kind, key));
-    return stored && new Reader(stored).u64();
   }
 
   private remember(ticket: Ticket, votes: ExpiryVotes): void {

@@ -67,7 +67,8 @@ interface KeyTerms {
   readonly remember_ms?: number;
   /**
    * If true, the oldest `done` and `failed` tickets shrink to their records before `keep_ms` has passed, when their
-   * requester needs the room. Default: false.
+   * requester needs the room. From protocol 6 on, `lapsed` tickets are then deleted too, and every ticket with a
+   * rejection stays whole. Default: false.
    */
   readonly shrink_early?: boolean;
 }

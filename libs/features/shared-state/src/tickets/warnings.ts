@@ -1,5 +1,7 @@
-// The warnings that every view of a ticket shows to approvers. This file has no imports, so that the live page can load
-// it without the rest of the library.
+import type { EarlierRejection, EarlierRejections } from './rejections';
+
+// The warnings that every view of a ticket shows to approvers. This file imports only types, so that the live page can
+// load it without the rest of the library.
 
 interface Costed {
   readonly budget: string | null;
@@ -17,7 +19,16 @@ interface Compared {
   readonly purpose: string;
   /** Newest first. Null if the search failed, and absent if it found nothing or the protocol has none. */
   readonly equal?: readonly EqualTicket[] | null;
+  /** Absent only if it is certain that there are none. */
+  readonly rejections?: EarlierRejections;
 }
+
+/** Names the action of an earlier rejection, for a reader who looks at another ticket. */
+export const REJECTED_ACTIONS: Readonly<Record<EarlierRejection['action'], string>> = {
+  same: 'this action',
+  unknown: 'an action with this ticket key',
+  other: 'another action with this ticket key',
+};
 
 /** The states of an equal ticket, from the one that matters most to an approver. */
 const BY_RISK: readonly string[] = ['unsure', 'started', 'done', 'failed', 'granted', 'asked'];
@@ -45,6 +56,20 @@ function repeatWarning({ purpose, equal }: Compared): string | undefined {
   return `This may repeat an equal action: ${text}.${note}`;
 }
 
-/** Returns a ticket's warnings as sentences. They contain no free text from the requester. */
+function rejectionWarning({ votes, omitted }: EarlierRejections): string | undefined {
+  const first = votes.find(({ action }) => action === 'same') ?? votes[0];
+  if (first === undefined) return undefined;
+  const count = votes.length + omitted;
+  const others = count === 1 ? '' : ` There are ${count} earlier rejections in all.`;
+  return `An approver rejected ${REJECTED_ACTIONS[first.action]} on ticket ${first.ticket}.${others}`;
+}
+
+function rejectionWarnings({ rejections }: Compared): (string | undefined)[] {
+  if (rejections === undefined) return [];
+  const gap = 'The search for earlier rejections was incomplete, so some may be missing.';
+  return [rejectionWarning(rejections), rejections.complete ? undefined : gap];
+}
+
+/** Returns a ticket's warnings as sentences. They contain no free text from the requester or an approver. */
 export const ticketWarnings = (ticket: Costed & Compared): string[] =>
-  [costWarning(ticket), repeatWarning(ticket)].filter((warning) => warning !== undefined);
+  [...rejectionWarnings(ticket), costWarning(ticket), repeatWarning(ticket)].filter((warning) => warning !== undefined);

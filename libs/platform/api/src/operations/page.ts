@@ -14,7 +14,7 @@ import { SECURITY_STATUS, THREATS } from './protection';
 import { STATE } from './state';
 import { entry, key, prefix, revision } from './state-fields';
 import { SWARM } from './swarm';
-import { budget, halt, ticket } from './ticket-fields';
+import { budget, earlierRejections, halt, ticket } from './ticket-fields';
 import { TICKETS } from './tickets';
 
 const names = added('0.4.0', z.record(text, text), 'The names of the admitted clients in this response, by client id.');
@@ -52,6 +52,9 @@ const askedTicket = shownTicket.extend({
     .nullable()
     .exactOptional()
     .describe('The equal tickets that members have found, if any. Null if the search failed.'),
+  rejections: earlierRejections
+    .exactOptional()
+    .describe('Absent only if no other ticket of the action or key has a rejection. Since 0.6.0.'),
   rule: z.union([openEnum(RULES), whole]).describe("The approval rule for the ticket's cost."),
   awaited: z.array(
     z.object({

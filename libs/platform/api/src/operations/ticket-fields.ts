@@ -10,6 +10,11 @@ const COST_RANGE = `must be an integer from 0 to ${TICKET_BOUNDS.cost}`;
 /** The schema of a cost in a request. */
 export const costField = z.number(COST_RULE).int(COST_RULE).min(0, COST_RANGE).max(TICKET_BOUNDS.cost, COST_RANGE);
 
+const voteTime = time('When the vote was cast, from protocol 6 on. Since 0.6.0.').exactOptional();
+const voteKey = text
+  .exactOptional()
+  .describe('The client that signed the vote, present only if it differs from `voter`.');
+
 export const ticket = named(
   'Ticket',
   z.object({
@@ -53,11 +58,11 @@ export const ticket = named(
     votes: z.array(
       z.object({
         voter: text,
-        key: text.exactOptional().describe('The client that signed the vote, present only if it differs from `voter`.'),
+        key: voteKey,
         name: text,
         approve: yesNo,
         reason: text,
-        at: time('When the vote was cast, from protocol 6 on. Since 0.6.0.').exactOptional(),
+        at: voteTime,
       }),
     ),
     waiting_for: texts.describe('The approvers whose votes are still awaited.'),
@@ -78,6 +83,33 @@ export const ticket = named(
       .describe('The client that ended the ticket. Null if votes, the budget or a timeout ended it.'),
     ended_at: time('When the ticket ended, from protocol 6 on. Since 0.6.0.').exactOptional(),
     reason: text,
+  }),
+);
+
+export const earlierRejections = named(
+  'EarlierRejections',
+  z.object({
+    votes: z
+      .array(
+        z.object({
+          ticket: whole.describe('The id of the rejected ticket.'),
+          state: openEnum(TICKET_STATES),
+          action: openEnum(['same', 'other', 'unknown']).describe(
+            '`same` for the same digest. Otherwise only the key is the same, and `unknown` means private arguments.',
+          ),
+          asked_at: time('When the rejected ticket was requested.'),
+          at: voteTime,
+          voter: text,
+          key: voteKey,
+          name: text,
+          reason: text,
+        }),
+      )
+      .describe(
+        'Up to 10 votes against other tickets of the action or key (specification, 15.13), oldest ticket first.',
+      ),
+    omitted: whole.describe('The number of further rejections that were found.'),
+    complete: yesNo.describe('False if the search failed or was cut off, so that rejections may be missing.'),
   }),
 );
 

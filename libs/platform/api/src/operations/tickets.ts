@@ -5,7 +5,7 @@ import { fromText } from '../http-parts';
 import { topic } from '../operation';
 import { anyText, fields, hexDigest, integer, limit, oneOf, timeout } from '../request-fields';
 import { atRevision, listOf, more, ORDERED, ordered, read, revision, waitMs } from './state-fields';
-import { budget, costField, halt, policy, ticket } from './ticket-fields';
+import { budget, costField, earlierRejections, halt, policy, ticket } from './ticket-fields';
 
 const idNumber = integer(1);
 /** Ids often pass through a shell, a URL or a model, and then arrive as text. */
@@ -200,6 +200,11 @@ export const TICKETS = topic('Tickets', ['member'], {
       next: whole.nullable().describe('Pass this as `before` to get the next page. Null on the last page.'),
       more: yesNo.describe('True if more than three equal tickets have run, or more than three wait.'),
       indexed: yesNo.describe('False while tickets that ran before the upgrade to protocol 5 may still be missing.'),
+      rejections: earlierRejections
+        .exactOptional()
+        .describe(
+          'On the last page of a request with `ticket`. Absent before protocol 6, and while members index older tickets after the upgrade. Since 0.6.0.',
+        ),
     }),
     errors: ['NO_POLICY', 'UNKNOWN_TICKET', 'NOT_SUPPORTED'],
     idempotent: true,

@@ -1,7 +1,7 @@
 import { runSchedule } from '../schedules/run-schedule';
 import { MIXABLE_WORKLOADS, type Clients } from '../workloads/table';
 import { OF_PROTOCOL_5 } from './draws';
-import { EVENTS_BY_FOCUS, type ClientEvent, type ClientFocus } from './reach';
+import { EVENTS_BY_FOCUS, LAPSE_EVENTS, type ClientEvent, type ClientFocus } from './reach';
 
 const ALL = Object.fromEntries(MIXABLE_WORKLOADS.map(({ option }) => [option, true]));
 /** Any seed would do. From these, few schedules reach all cases. */
@@ -10,8 +10,8 @@ const SEEDS_MAX = 200;
 const TIMEOUT_MS = 600_000;
 
 /** Runs schedules with both engines until they have reached all cases of a focus. Returns the missing cases. */
-function unreached(clientFocus: ClientFocus, workloads: Clients): ClientEvent[] {
-  const missing = new Set<ClientEvent>(EVENTS_BY_FOCUS[clientFocus]);
+function unreached(clientFocus: ClientFocus, workloads: Clients, except: readonly ClientEvent[] = []): ClientEvent[] {
+  const missing = new Set<ClientEvent>(EVENTS_BY_FOCUS[clientFocus]).difference(new Set(except));
   for (let seed = firstSeedOf(clientFocus); seed <= SEEDS_MAX && missing.size > 0; seed++) {
     const engine = seed % 2 === 1 ? 'pbft' : 'hotstuff';
     const { report, admittedClients = [] } = runSchedule(seed, { ...workloads, clientFocus, engine });
@@ -33,7 +33,7 @@ describe('simulations in which parties admit clients with roles and quotas', () 
   it.each(OF_PROTOCOL_5)(
     'violate no invariant while all workloads run, and reach every tracked case of the focus %s',
     (clientFocus) => {
-      expect(unreached(clientFocus, ALL)).toEqual([]);
+      expect(unreached(clientFocus, ALL, LAPSE_EVENTS)).toEqual([]);
     },
     TIMEOUT_MS,
   );

@@ -81,6 +81,16 @@ const GENERAL_EVENTS = [
   'successor_of_open_ticket',
 ] as const;
 
+/** The cases of the focus `repeats` that need tickets to lapse at once, which a mixed schedule does not allow. */
+export const LAPSE_EVENTS = [
+  'lapsed_rejection_found',
+  'open_rejection_found',
+  'rejection_of_key_found',
+  'rejection_hidden',
+  'rejection_kept_whole',
+  'lapsed_ticket_deleted_early',
+] as const;
+
 /** The cases that schedules with admitted clients should reach, by the focus that aims at them. */
 export const EVENTS_BY_FOCUS = {
   general: GENERAL_EVENTS,
@@ -147,6 +157,7 @@ export const EVENTS_BY_FOCUS = {
     'run_found_beside_waiting',
     'equal_list_shortened',
     'equal_search_paged',
+    ...LAPSE_EVENTS,
   ],
   replacement: [
     'key_replaced',

@@ -32,6 +32,7 @@ function* entriesOf(version: Version | undefined): Generator<readonly [Uint8Arra
 function wholeTicketOf(space: string, name: Uint8Array, value: Uint8Array): number | undefined {
   if ('toT'.includes(space)) return ticketIdIn(name);
   if (space === 'z') return ticketIdIn(name.subarray(-8));
+  if (space === 'Z') return numberAt(name, name.length - 8);
   // In `S`, the first byte of the id says whether the ticket has votes.
   if ('dS'.includes(space)) return numberAt(Uint8Array.of(0, ...name.subarray(9)), 0);
   return space === 'i' ? numberAt(value, 0) : undefined;
@@ -76,6 +77,8 @@ export class Census {
   private readonly parties = new Map<string, string>();
   private readonly ticketAccounts = new Map<number, string>();
   private readonly ticketBytes = new Map<number, number>();
+  /** The size of the entry that finds a ticket by its key, if the ticket is its key's newest. */
+  private readonly keyEntryBytes = new Map<number, number>();
   private readonly uploadAccounts = new Map<string, string>();
   private readonly balances = new Map<string, Record<Held, number>>();
 
@@ -94,6 +97,7 @@ export class Census {
     for (const { space, name, value } of entries) {
       const id = wholeTicketOf(space, name, value);
       if (id !== undefined) this.ticketBytes.set(id, (this.ticketBytes.get(id) ?? 0) + 1 + name.length + value.length);
+      if (id !== undefined && space === 'i') this.keyEntryBytes.set(id, 1 + name.length + value.length);
       const account = id === undefined ? this.accountOf(space, name, value) : this.tickets.get(id)?.account;
       // The keys of large arguments always count against the pool.
       const ofKey = space === 'L' ? POOL : account;
@@ -120,9 +124,11 @@ export class Census {
     return total;
   }
 
-  /** Returns the most that the tickets with these ids free by shrinking. */
+  /** Returns the bytes that count as free after these tickets shrink. The key of a lapsed ticket does not count. */
   reclaimableBytes(ids: readonly number[]): number {
-    return ids.reduce((sum, id) => sum + (this.ticketBytes.get(id) ?? 0) - KEY_RECORD_BYTES, 0);
+    const remaining = (id: number): number =>
+      this.tickets.get(id)?.state === 'lapsed' ? (this.keyEntryBytes.get(id) ?? 0) : KEY_RECORD_BYTES;
+    return ids.reduce((sum, id) => sum + (this.ticketBytes.get(id) ?? 0) - remaining(id), 0);
   }
 
   private add(account: string, resource: Held, amount: number): void {

@@ -3,6 +3,7 @@ import type { Ticket } from '@concordat/shared-state';
 import { LARGE_ARGUMENTS } from '../../clients/focus/invoices';
 import { isOpen } from '../tickets';
 import type { ClientModel, Findings, Step } from './model';
+import { checkRejections } from './rejections';
 import { shownTo } from './shown-tickets';
 import { hasKindInScope } from './terms';
 import { hasRun, type Known } from './ticket-memory';
@@ -74,7 +75,10 @@ export function checkEqual(model: ClientModel, findings: Findings, step: Step<'e
   const more = ran.length > LISTED || waiting.length > LISTED;
   const indexed =
     memory.indexedAt !== undefined || [...memory.all.values()].every(({ ticket }) => isOpen(ticket.state));
-  findings.expect(RULE, 'the result', result, { revision: result.revision, tickets, next, more, indexed });
+  const hasRejections = own !== undefined && next === null && memory.hasRejectionIndex;
+  const rejections = hasRejections && { rejections: checkRejections(model, findings, step, own.ticket) };
+  const expected = { revision: result.revision, tickets, next, more, indexed, ...rejections };
+  findings.expect(RULE, 'the result', result, expected);
 
   if (equal.some(({ ticket }) => !isExact(ticket))) findings.reach('similar_action_found');
   if (equal.length < running.length && text !== null) findings.reach('other_action_skipped');

@@ -1,6 +1,7 @@
 import { fromBase64Url, utf8Text } from '@concordat/protocol';
 import type { TicketState } from '@concordat/shared-state';
 import type { ClientModel, Findings, Step } from './model';
+import { isRejected } from './ticket-memory';
 
 const RULE = 'client-free';
 const MAY_HAVE_RUN: readonly TicketState[] = ['started', 'unsure', 'done', 'failed'];
@@ -22,11 +23,15 @@ export function checkFree(model: ClientModel, findings: Findings, step: Step<'fr
     findings.expect(RULE, `whether the key ${key} is kept`, after.keys.has(key), !isFreed);
     if (isOwn) findings.reach(isFreed ? 'freed_key' : 'kept_key');
   }
-  if (request.after === undefined) checkFirstStep(findings, step);
+  if (request.after === undefined) checkFirstStep(model, findings, step);
   else if (after.keys.size < before.keys.size) findings.reach('free_continued');
 }
 
-function checkFirstStep(findings: Findings, { request: { id }, before, after }: Step<'free_client'>): void {
+function checkFirstStep(
+  model: ClientModel,
+  findings: Findings,
+  { request: { id }, before, after }: Step<'free_client'>,
+): void {
   for (const [part, requester] of before.uploads) {
     findings.expect(RULE, `whether the part ${part} is kept`, after.uploads.has(part), requester !== id);
     findings.reach(requester === id ? 'freed_upload' : 'kept_upload');
@@ -35,9 +40,10 @@ function checkFirstStep(findings: Findings, { request: { id }, before, after }: 
     findings.expect(RULE, `whether lease ${lease} is kept`, after.leases.has(lease), owner !== id);
     if (owner === id) findings.reach('freed_lease');
   }
-  for (const [ticket, { account, requester, state }] of before.tickets) {
+  for (const [ticket, stored] of before.tickets) {
+    const { account, requester, state } = stored;
     const isRevoked = requester === id && (state === 'asked' || state === 'granted');
-    const isFreed = account === id && !MAY_HAVE_RUN.includes(state);
+    const isFreed = account === id && !MAY_HAVE_RUN.includes(state) && !(model.keepsRejections && isRejected(stored));
     const kept = isRevoked ? 'revoked' : state;
     findings.expect(
       RULE,

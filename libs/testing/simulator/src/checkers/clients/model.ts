@@ -84,6 +84,11 @@ export class ClientModel {
     return supports(this.table, 'keyRecords');
   }
 
+  /** Whether the swarm's protocol finds and keeps rejections. */
+  get keepsRejections(): boolean {
+    return supports(this.table, 'earlierRejections');
+  }
+
   get parties(): string[] {
     return this.table.members.map(({ nodeId }) => nodeId);
   }

@@ -1,8 +1,8 @@
-import { isFailure, isRead, type StateOperation } from '@concordat/shared-state';
+import { isFailure, isRead, type StateOperation, type Ticket } from '@concordat/shared-state';
 import type { Census } from './census';
 import type { ClientModel, Findings, Step } from './model';
 import type { QuotaChecker } from './quotas';
-import { hasRun, isShrunk, lifeOf, type Known } from './ticket-memory';
+import { hasRun, isRejected, isShrunk, lifeOf, type Known } from './ticket-memory';
 
 const idsOf = (tickets: readonly Known[]): number[] => tickets.map(({ ticket }) => ticket.id);
 const votedLast = (tickets: readonly Known[]): Known[] =>
@@ -33,6 +33,7 @@ export class RetentionChecker {
       memory.onWrite(model.time);
       if (!wasIndexed && memory.runs.length > 0) findings.reach('run_indexed_after_upgrade');
       this.extendPeriods();
+      memory.hasRejectionIndex ||= model.keepsRejections;
     }
     for (const known of this.wholeTickets) {
       const isDue = model.isActive && this.isOld(known);
@@ -130,7 +131,8 @@ export class RetentionChecker {
     const { actor, request, result, before, after } = step;
     const isFull = isFailure(result) && result.limit === 'bytes' && request.op !== 'call_app';
     if (!isFull && shrunk.length === 0) return;
-    const own = model.memory.runs.filter((known) => !isShrunk(known) && known.account === model.accountOf(actor));
+    const held = this.wholeTickets.filter(({ account }) => account === model.accountOf(actor));
+    const own = held.filter(({ ticket }) => this.mayShrinkEarly(ticket));
     const allowed = votedLast(own).filter(({ ticket }) => model.policyOf(ticket.kind)?.shrink_early === true);
     const [missing] = quotas.missingBytes(step, before);
     const isExact = request.op === 'put' && request.lease === undefined;
@@ -142,8 +144,26 @@ export class RetentionChecker {
     if (isFull && own.length > allowed.length) findings.reach('full_without_shrinking');
     if (isFull && shrunk.length < allowed.length) findings.reach('too_large_for_shrinking');
     if (!isFull) findings.reach('room_after_early_shrink');
-    if (shrunk.some(({ rememberMs }) => rememberMs === 0)) findings.reach('early_record_without_period');
-    for (const known of shrunk) known.firstLifeMs = lifeOf(known);
+    const mayLose = ({ ticket }: Known): boolean => ticket.state === 'lapsed' && isRejected(ticket);
+    if (shrunk.length > 0 && held.some(mayLose)) findings.reach('rejection_kept_whole');
+    for (const known of shrunk) this.shrinkEarly(known);
+  }
+
+  private mayShrinkEarly(ticket: Ticket): boolean {
+    const { model } = this;
+    if (!model.keepsRejections) return model.hasKeyRecords && hasRun(ticket);
+    return (hasRun(ticket) || ticket.state === 'lapsed') && !isRejected(ticket);
+  }
+
+  private shrinkEarly(known: Known): void {
+    const { model, findings } = this;
+    if (hasRun(known.ticket)) {
+      if (known.rememberMs === 0) findings.reach('early_record_without_period');
+      known.firstLifeMs = lifeOf(known);
+    } else {
+      findings.reach('lapsed_ticket_deleted_early');
+      model.memory.forget(known);
+    }
   }
 
   /** Notes the writes that fit only after a drop. The check of quotas verifies their results. */

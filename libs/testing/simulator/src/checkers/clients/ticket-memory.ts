@@ -24,6 +24,7 @@ const READING_MS = 60_000;
 const ROUNDING_MS = 1000;
 
 export const hasRun = ({ state }: Ticket): boolean => state === 'done' || state === 'failed';
+export const isRejected = ({ votes }: Ticket): boolean => votes.some(({ approve }) => !approve);
 export const isShrunk = ({ firstLifeMs }: Known): boolean => firstLifeMs !== undefined;
 export const lifeOf = ({ keepMs, rememberMs }: Known): number => Math.max(keepMs, rememberMs);
 
@@ -38,6 +39,8 @@ export class TicketMemory {
   readonly all = new Map<number, Known>();
   /** The log time of the first write under protocol 5, which indexes the tickets that ended before it. */
   indexedAt: number | undefined;
+  /** True after the first write under protocol 6, which indexes the earlier rejections. */
+  hasRejectionIndex = false;
   private readonly idsByKey = new Map<string, number>();
   private readonly reusable = new Set<string>();
   private lastWrite = Infinity;

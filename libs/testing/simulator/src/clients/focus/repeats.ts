@@ -17,10 +17,15 @@ const KINDS: readonly string[] = [PLAIN_JOB, APPROVED_JOB];
 const TIGHT_BYTES = 4500;
 /** The rounds from the start of the upgrade to the request with large arguments. */
 const LARGE_DELAY_ROUNDS = 6;
+const LIFE_MS = 1500;
+/** In a schedule that is not mixed, the approver does not vote on one of this many tickets. */
+const IGNORED_EVERY = 4;
 const KEEP_MS = [500, 500, 500, 800, 5000, 30 * DAY_MS];
 const REMEMBER_MS = [undefined, 0, 700, 1000, 4000, 4000];
 /** Each gap exceeds the reading interval of the age clock, and the two together exceed the short periods. */
 const GAPS_MS = [70_000, 70_000];
+
+const getsNoVote = ({ id, votes }: Ticket): boolean => votes.length > 0 || id % IGNORED_EVERY === 0;
 
 /** Lets requesters repeat invoices while their tickets shrink, and while the operators change the periods. */
 export class Repeats {
@@ -67,6 +72,7 @@ export class Repeats {
       if (round === upgradeRound + LARGE_DELAY_ROUNDS)
         for (const request of this.invoices.askLarge()) sender.asClient(stayer, [request]);
       if (isUpgraded(stage, 'keyRecords')) this.presentTickets(stage);
+      if (!stage.isMixed) this.expire(stage);
       this.execute(stage);
     }
   }
@@ -107,15 +113,20 @@ export class Repeats {
     const [stayer, , tight] = this.requesters;
     const rememberMs = random.pick(REMEMBER_MS);
     const newer = { shrink_early: random.chance(0.6), ...(rememberMs !== undefined && { remember_ms: rememberMs }) };
+    const requesters = random.chance(0.7) ? 'anybody' : [stayer.id, tight.id];
+    const keepMs = random.pick(KEEP_MS);
+    // The executor never votes, so a rejected ticket lapses. It is then kept long enough for a later ticket to show it.
+    const hasSilentApprover = !stage.isMixed && keepMs > LIFE_MS;
+    const approvers = [this.approver, ...(hasSilentApprover ? [this.executor] : [])].map(({ id }) => ({ id }));
     return {
       op: 'set_policy',
       name: kind,
       kinds: [kind],
-      requesters: random.chance(0.7) ? 'anybody' : [stayer.id, tight.id],
-      ...(kind === PLAIN_JOB ? { rule: 0 } : { rule: 1, approvers: [{ id: this.approver.id }] }),
+      requesters,
+      ...(kind === PLAIN_JOB ? { rule: 0 } : { rule: 1, approvers }),
       executors: [this.executor.id],
-      life_ms: 1500,
-      keep_ms: random.pick(KEEP_MS),
+      life_ms: LIFE_MS,
+      keep_ms: keepMs,
       ...(isUpgraded(stage, 'keyRecords') && newer),
     };
   }
@@ -162,7 +173,24 @@ export class Repeats {
     ]);
   }
 
-  private execute({ random, sender, view }: Stage): void {
+  /**
+   * Searches for the rejections of waiting tickets, and lets those lapse that get no further vote. A mixed schedule
+   * cannot do that, because it checks that only the members' timers end a ticket.
+   */
+  private expire({ cluster, sender, view }: Stage): void {
+    const asked = [...view.tickets.registry.open.values()].filter(({ state }) => state === 'asked');
+    for (const { id: ticket, kind, resource, digest } of asked.slice(-2))
+      for (const reader of [this.approver, this.requesters[0]])
+        sender.asClient(reader, [{ op: 'equal_tickets', ticket, kind, resource, digest }]);
+    const tickets = asked
+      .filter((each) => this.seen.has(each.id) && getsNoVote(each))
+      .map(({ id }) => [id, 0] as const);
+    if (tickets.length === 0) return;
+    for (const member of cluster.committee.indexesInOrder)
+      sender.asGateway(member, [{ op: 'expire_tickets', tickets }]);
+  }
+
+  private execute({ random, sender, view, isMixed }: Stage): void {
     const open = [...view.tickets.registry.open.values()].filter(({ kind }) => KINDS.includes(kind));
     const votes: StateOperation[] = [];
     const steps: StateOperation[] = [];
@@ -170,7 +198,8 @@ export class Repeats {
       const { id: ticket, state, kind, resource, digest, cost_max: costMax } = each;
       const outcome = random.pick(['done', 'done', 'done', 'done', 'failed', 'no_effect', 'unsure'] as const);
       this.seen.set(ticket, each);
-      if (state === 'asked') votes.push({ op: 'vote', ticket, digest, cost_max: costMax, approve: random.chance(0.6) });
+      if (state === 'asked' && (isMixed || !getsNoVote(each)))
+        votes.push({ op: 'vote', ticket, digest, cost_max: costMax, approve: random.chance(0.6) });
       if (state === 'granted') steps.push({ op: 'start', ticket, kind, resource, digest, store: 'store' });
       if (state !== 'asked' && random.chance(0.6)) steps.push({ op: 'finish', ticket, outcome });
     }
