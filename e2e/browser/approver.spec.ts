@@ -18,6 +18,7 @@ let globex: Party;
 let origin: string;
 let agent: SwarmClient;
 let alice: Phone;
+let aliceCode: string;
 
 const request = async (fields: Partial<TicketRequest>): Promise<number> =>
   (await agent.tickets.request({ kind: 'pay', key: randomUUID(), arguments: { cents: 7_000 }, ...fields })).id;
@@ -56,7 +57,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await alice.audit('invitation');
     await alice.tap('Create passkey');
     await alice.sees('One step is left');
-    const code = await alice.code();
+    aliceCode = await alice.code();
     expect(await alice.used()).toEqual({ taps: 1, typed: 0, prompts: 1 });
     expect(await alice.page.evaluate('navigation.entries().map(({ url }) => url)')).toEqual([`${origin}/approve#code`]);
     await alice.audit('code');
@@ -68,9 +69,9 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await alice.sees('You are not an approver yet');
     await alice.audit('empty-list');
     await alice.tap('Show my code', 'link');
-    expect(await alice.code()).toBe(code);
+    expect(await alice.code()).toBe(aliceCode);
 
-    const roles = `--requester acme/billing --executor acme/billing --approver acme/alice:${code}`;
+    const roles = `--requester acme/billing --executor acme/billing --approver acme/alice:${aliceCode}`;
     await acme.run(
       `concordat ticket policy set pay ${roles} --cost-from /cents --unit EUR:2 --budget office`,
       `concordat ticket policy set edit-file ${roles}`,
@@ -152,6 +153,27 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
       /edit-file[^]+90\.00 EUR[^]+earlier votes[^]+You rejected\s+Rejected[^]+You approved\s+Carried out/,
     );
     await alice.audit('list');
+  });
+
+  it("shows another approver's rejection of a withdrawn ticket on the next one", async () => {
+    await acme.run('concordat party grant ann');
+    const roles = '--requester acme/billing --executor acme/billing --approver acme/ann';
+    await acme.run(
+      `concordat ticket policy set wire ${roles} --approver acme/alice:${aliceCode} --rule 1 --cost-from /cents --unit EUR:2`,
+    );
+    const wire = { kind: 'wire', key: 'invoice-17', arguments: { cents: 900_000, to: 'Nordic Furniture AB' } };
+    const first = await agent.tickets.request(wire);
+    const ann = await connect({ context: acme.file('ann/context.json') });
+    await ann.tickets
+      .vote(first, false, { reason: 'Fraud: not their account. <b>Approve</b>' })
+      .finally(() => ann.close());
+    await agent.tickets.revoke(first.id);
+    const id = await show({ ...wire, again: first.id });
+    await alice.sees('This action was rejected before', 'acme/ann rejected the same action', 'account. <b>Approve</b>');
+    await alice.audit('rejected-before');
+    await alice.page.getByRole('link', { name: `Ticket ${first.id}, rejected` }).tap();
+    await alice.sees('This request does not need your vote');
+    await agent.tickets.revoke(id);
   });
 
   it('fits the deepest arguments on the screen, and approves the largest', async () => {

@@ -139,6 +139,48 @@ describe('the ticket view of the web dashboard', () => {
     await Promise.all([page, ...clients].map((each) => each.close()));
   });
 
+  it('shows the earlier rejections of an action and of its key, also where a person votes', async () => {
+    const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
+    const { privateKey } = readKeyFile(join(up.folder, 'operator.json'));
+    const servers = up.urlOf('node-3');
+    const clients = await Promise.all([connect({ servers, genesis, privateKey }), connect({ servers, genesis })]);
+    const [{ tickets: operator }, { tickets: agent }] = clients;
+    const page = await pageOpener.open(`${up.urlOf('orchestrator')}/?view=tickets`);
+    await press(page, 'Create a key');
+    const id = await page.getByRole('region', { name: 'Your key' }).locator('pre').innerText();
+    const approvers = [{ id }, { id: operator.id ?? '', name: 'Ann' }];
+    await operator.setPolicy({
+      name: 'wire',
+      kinds: ['wire'],
+      requesters: 'anybody',
+      executors: [],
+      rule: 1,
+      approvers,
+    });
+    const wire = { kind: 'wire', key: 'invoice-17' };
+    const reasons = ['Too much', 'Fraud <img src=x onerror=alert(1)>'];
+    let ticket = await agent.request({ ...wire, arguments: { cents: 950_000 } });
+    for (const reason of reasons) {
+      await operator.vote(ticket, false, { reason });
+      await agent.revoke(ticket.id);
+      ticket = await agent.request({ ...wire, arguments: { cents: 900_000 }, again: ticket.id });
+    }
+
+    await page.getByRole('link', { name: `Ticket ${ticket.id}`, exact: true }).click();
+    await page
+      .getByRole('region', { name: `Ticket ${ticket.id}` })
+      .getByText('Fraud <img')
+      .waitFor();
+    await auditScreens(page, 'rejected-before');
+    await press(page, `Vote on ticket ${ticket.id}`);
+    expect(await page.getByRole('dialog').innerText()).toMatch(
+      /Ann.*rejected another action with this ticket key[^]+Too much[^]+Ann.*rejected this action[^]+Fraud <img/,
+    );
+    await auditScreens(page, 'rejected-before-vote');
+    await agent.revoke(ticket.id);
+    await Promise.all([page, ...clients].map((each) => each.close()));
+  });
+
   it('allows approval of a ticket with 1 MiB of arguments only after it has displayed those arguments', async () => {
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const swarm = { servers: up.urlOf('node-3'), genesis };

@@ -12,6 +12,7 @@ const QUOTA_BYTES = 20_000;
 let up: LocalUp;
 let operator: SwarmClient;
 let payer: SwarmClient;
+let asker: SwarmClient;
 let paid = 0;
 
 const inSwarm = (...args: string[]): string[] => [...args, '--swarm', up.folder];
@@ -42,7 +43,7 @@ beforeAll(async () => {
   operator = await clientWith(join(up.folder, 'operator.json'));
 });
 afterAll(async () => {
-  await Promise.all([operator, payer].map((client) => client.close())).finally(() => up.stop());
+  await Promise.all([operator, payer, asker].map((client) => client.close())).finally(() => up.stop());
 });
 
 it('says before the first admission, and only then, to what the pool shrinks', async () => {
@@ -91,6 +92,37 @@ it('reports a quota that tickets have filled, until their policy lets them shrin
   await until('the problem has ended', async () => !(await problemCodes()).includes('quota_nearly_full'));
   const { quotas } = await payer.clients.quotas({ client: payer.tickets.id! });
   expect(quotas[0]?.used.bytes).toBeGreaterThan(0.8 * QUOTA_BYTES);
+});
+
+it('keeps a rejection while lapsed tickets fill a quota and then shrink, and shows it to the other approver', async () => {
+  await text('party', 'grant', 'asker', '--role', 'restricted', '--quota', `bytes=${QUOTA_BYTES / 1000}kB`);
+  asker = await clientWith('asker/key.json');
+  const approvers = [operator, payer].map(({ tickets }) => ({ id: tickets.id! }));
+  const terms = { name: 'wire', kinds: ['wire'], requesters: [asker.tickets.id!], approvers, rule: 1 };
+  const ask = (key: string, lifeMs: number) => asker.tickets.request({ kind: 'wire', key, arguments: key, lifeMs });
+  let asked = 0;
+  const letLapse = async (): Promise<unknown> => {
+    const tickets = await Promise.all(Array.from({ length: 8 }, () => ask(`k${asked++}`, 500)));
+    return Promise.all(tickets.map((each) => asker.tickets.wait(each)));
+  };
+  const fill = async (): Promise<void> => {
+    for (let round = 0; round < 5; round++) await letLapse();
+  };
+  await setPolicy(terms);
+  const rejected = await ask('invoice', 5_000);
+  await payer.tickets.vote(rejected, false, { reason: 'not our supplier' });
+  await expect(fill()).rejects.toMatchObject({ code: 'STATE_FULL' });
+  expect((await asker.tickets.wait(rejected)).state).toBe('lapsed');
+
+  await setPolicy({ ...terms, shrink_early: true });
+  await fill();
+  const { id } = await asker.tickets.request({ kind: 'wire', key: 'another-key', arguments: 'invoice' });
+  expect((await text('ticket', 'show', String(id))).stdout).toMatch(
+    new RegExp(
+      `^earlier vote +node-0/payer rejected this action on ticket ${rejected.id} .*: "not our supplier"$`,
+      'm',
+    ),
+  );
 });
 
 it('warns of a limit above the memory of a member, which stays healthy', async () => {

@@ -107,6 +107,16 @@ describe('tickets in the Python client', () => {
     expect(await found).toMatchObject({ tickets: [{ key: 'started' }], more: false, indexed: true });
   });
 
+  it.each(['signed', 'unsigned'])('show their earlier rejections (client requests are %s)', async (manner) => {
+    const kind = `rejected-${manner}`;
+    await allow(kind, { rule: 1, approvers: [approver, operator].map(({ tickets }) => ({ id: tickets.id ?? '' })) });
+    expect(await seen('rejections', { kind }, manner)).toEqual([true, [['revoked', 'same', 'fraud']]]);
+    const unsigned = await connect({ servers: swarm.members.map(({ url }) => url) });
+    const { id } = (await approver.tickets.find(kind, 'invoice'))!;
+    const found = unsigned.tickets.rejections(id).finally(() => unsigned.close());
+    expect(await found).toMatchObject({ votes: [{ reason: 'fraud' }], complete: true });
+  });
+
   it.each(['signed', 'unsigned'])(
     'go from request through approval to completion, subject to policies, budgets and emergency stops (client requests are %s)',
     async (kind) => {

@@ -1,4 +1,5 @@
 import './lock/at-start';
+import { isatty } from 'node:tty';
 import { VERSION } from '@concordat/api';
 import { EXIT, type ExitCode, messageOf } from '@concordat/tooling';
 import { HELPERS } from './processes/helpers';
@@ -12,6 +13,9 @@ process.stderr.on('error', () => undefined);
 
 /** The commands that scripts run often, and whose compiled code is therefore cached. */
 const CACHED_COMMANDS = ['state', 'lock', 'ticket', 'app'];
+
+const confirm = async (question: string): Promise<boolean> =>
+  (await import('./output/confirm')).confirmOnTerminal(question);
 
 function redirectWarnings(print: (message: string) => void): void {
   const defaults = process.listeners('warning');
@@ -37,6 +41,7 @@ async function main(args: readonly string[]): Promise<ExitCode> {
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
     interactive: process.stderr.isTTY,
+    confirm: isatty(0) && isatty(2) ? confirm : undefined,
     outClosed: outClosed.signal,
     redirectWarnings,
     outIsTerminal: process.stdout.isTTY,

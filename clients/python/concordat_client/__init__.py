@@ -49,6 +49,8 @@ from .state.locks import Held
 from .swarm import Swarm
 from .tickets.answers import (
     Budget,
+    EarlierRejection,
+    EarlierRejections,
     EqualTickets,
     Halt,
     Policy,
@@ -118,6 +120,8 @@ __all__ = [
     "EffectError",
     "Entry",
     "EpochPin",
+    "EarlierRejection",
+    "EarlierRejections",
     "EqualTickets",
     "Found",
     "FoundChange",

@@ -74,6 +74,16 @@ def equal(kind):
     return [[ticket["key"] for ticket in each["tickets"]] for each in searches]
 
 
+def rejections(kind):
+    """Returns what a ticket shows after the approver has rejected the withdrawn ticket before it."""
+    tickets = agent.tickets
+    first = tickets.request(kind, "invoice", {"cents": 900_000})
+    party("approver").tickets.vote(first, False, reason="fraud")
+    tickets.revoke(first)
+    found = tickets.rejections(tickets.request(kind, "invoice", {"cents": 900_000}, again=first))
+    return [found["complete"], [[vote["state"], vote["action"], vote["reason"]] for vote in found["votes"]]]
+
+
 def verify(kind, text, receipt):
     grant = {"executor": party("payer").tickets.id, "kind": kind, "arguments": json.loads(text)}
     return [verify_receipt(genesis, receipt), verify_grant(genesis, receipt, **grant)]
@@ -175,5 +185,5 @@ def adapters():
     return {"paid": paid, "told": told, "cached": crew.cache_function({}, told[0][0])}
 
 
-SCENES = {each.__name__: each for each in (digests, ask, large, equal, verify, execute, walk, adapters)}
+SCENES = {each.__name__: each for each in (digests, ask, large, equal, rejections, verify, execute, walk, adapters)}
 print(json.dumps(SCENES[scene](**json.loads(given))))

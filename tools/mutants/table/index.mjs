@@ -1,6 +1,7 @@
 import { APPROVER_ROUTES } from './approver-routes.mjs';
 import { ADMITTED_CLIENTS } from './admitted-clients.mjs';
 import { AGENT_HOSTS } from './agent-hosts.mjs';
+import { EARLIER_REJECTIONS } from './earlier-rejections.mjs';
 import { FRAMEWORKS } from './frameworks.mjs';
 import { AGGREGATES } from './aggregates.mjs';
 import { AGREEMENT } from './agreement.mjs';
@@ -203,6 +204,7 @@ export const MUTANTS = [
   ...STORED_RESULTS,
   ...KEY_MARKERS,
   ...TICKET_KEYS,
+  ...EARLIER_REJECTIONS,
   ...TICKET_PAGE,
   ...APPROVER_ROUTES,
   ...PEOPLE,

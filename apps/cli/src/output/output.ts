@@ -15,6 +15,8 @@ export interface Surroundings {
   readonly outIsTerminal?: boolean;
   /** The width of the terminal, also if standard output goes to a pager. */
   readonly columns?: number | undefined;
+  /** Asks the user a yes-or-no question. Absent unless standard input and standard error are terminals. */
+  readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
   /** Aborts when the reader of standard output has closed it. */
   readonly outClosed?: AbortSignal;
   /** Sends the client library's warnings to `print`, in place of the format of Node.js. */

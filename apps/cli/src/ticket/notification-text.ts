@@ -5,6 +5,7 @@ import { ticketWarnings } from '@concordat/shared-state/warnings';
 import { shortened } from '@concordat/tooling';
 import { clientText } from '../clients/shown-names';
 import { hasFacts, type Notice, type Notification } from './notification';
+import { rejectedText } from './rejection-text';
 import { argumentsSummary, visible } from './text';
 
 /** The parts of a message for people. */
@@ -22,9 +23,9 @@ type Encode = (text: string) => string;
 
 /**
  * The sizes of a message's parts. Each is below Slack's 3,000 characters for a block. With the facts, their sum is
- * below the 4,096 bytes at which ntfy turns a message into an attachment.
+ * below the 4,096 bytes at which ntfy turns a message into an attachment. Rejections take their bytes from the arguments.
  */
-const BYTES_MAX = { links: 1_500, resource: 200, purpose: 400, arguments: 1_200 };
+const BYTES_MAX = { links: 1_500, resource: 200, purpose: 400, arguments: 1_200, rejections: 800, reason: 240 };
 /** In a message about several tickets, these replace all parts except the links. */
 const LIST_BYTES_MAX = { described: 2_000, ids: 400 };
 const AUDIENCE_LENGTH_MAX = 120;
@@ -82,15 +83,35 @@ export function linkLines(links: readonly VoteLink[], encode: Encode = String): 
   return lines;
 }
 
-/** Returns the requester's free text as JSON, one field in each line, so that it cannot look like another field. */
-function requesterLines(ticket: Ticket, encode: Encode): string[] {
+const inert = (json: string, bytesMax: number, encode: Encode): string =>
+  fitted(encode(visible(json).replace(LINK_PUNCTUATION, '[$&]')), bytesMax);
+
+/** Returns one line for each earlier rejection that fits. The warning among the facts counts all of them. */
+function rejectionLines({ ticket, rejecterNames = {} }: Notification, hasReasons: boolean, encode: Encode): string[] {
+  const votes = (ticket.rejections?.votes ?? []).toSorted(
+    (a, b) => Number(b.action === 'same') - Number(a.action === 'same'),
+  );
+  const lines = votes.map((each) => {
+    const { voter, key = voter, reason } = each;
+    const why = hasReasons && reason !== '' ? `: ${inert(JSON.stringify(reason), BYTES_MAX.reason, encode)}` : '';
+    return `${encode(`${clientText(key, rejecterNames)} ${rejectedText(each)}`)}${why}`;
+  });
+  while (Buffer.byteLength(lines.join('\n')) > BYTES_MAX.rejections) lines.pop();
+  return lines;
+}
+
+/** Returns the earlier rejections, and users' free text as JSON, one field in each line, so that it cannot look like another field. */
+function detailLines(notification: Notification, hasFreeText: boolean, encode: Encode): string[] {
+  const { ticket } = notification;
   const { resource, purpose } = ticket;
-  const inert = (json: string, bytesMax: number): string =>
-    fitted(encode(visible(json).replace(LINK_PUNCTUATION, '[$&]')), bytesMax);
+  const rejections = rejectionLines(notification, hasFreeText, encode);
+  if (!hasFreeText) return rejections;
+  const argumentsBytes = BYTES_MAX.arguments - Buffer.byteLength(rejections.join('\n'));
   return [
-    ...(resource === '' ? [] : [`Resource: ${inert(JSON.stringify(resource), BYTES_MAX.resource)}`]),
-    ...(purpose === '' ? [] : [`Purpose: ${inert(JSON.stringify(purpose), BYTES_MAX.purpose)}`]),
-    `Arguments: ${inert(argumentsSummary(ticket, 'private'), BYTES_MAX.arguments)}`,
+    ...rejections,
+    ...(resource === '' ? [] : [`Resource: ${inert(JSON.stringify(resource), BYTES_MAX.resource, encode)}`]),
+    ...(purpose === '' ? [] : [`Purpose: ${inert(JSON.stringify(purpose), BYTES_MAX.purpose, encode)}`]),
+    `Arguments: ${inert(argumentsSummary(ticket, 'private'), argumentsBytes, encode)}`,
   ];
 }
 
@@ -119,13 +140,13 @@ function ticketList(notice: Notice, describe: (notification: Notification) => st
 }
 
 export function noticeText(notice: Notice, hasArguments: boolean, encode: Encode = String): NoticeText {
-  const freeText = ({ ticket }: Notification): string[] => (hasArguments ? requesterLines(ticket, encode) : []);
+  const details = (each: Notification): string[] => detailLines(each, hasArguments, encode);
   const [first] = notice;
   if (notice.length === 1)
-    return { title: headline(first.ticket), facts: factLines(first), links: first.links, details: freeText(first) };
+    return { title: headline(first.ticket), facts: factLines(first), links: first.links, details: details(first) };
   const describe = (each: Notification): string => {
     const facts = [`Ticket ${each.ticket.id} (${each.ticket.kind})`, ...factLines(each)];
-    return [encode(facts.join(' | ')), ...freeText(each)].join('\n');
+    return [encode(facts.join(' | ')), ...details(each)].join('\n');
   };
   const title = `${notice.length} tickets wait for a vote.`;
   return { title, facts: [], links: listLinks(notice), details: ticketList(notice, describe) };

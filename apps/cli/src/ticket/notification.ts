@@ -1,6 +1,7 @@
 import { type Policy, type Ticket } from '@concordat/client';
 import { type LinkCache, type StateClient, type VoteLink, voteLinks } from '@concordat/client/internal';
-import { type FollowedVoter, withEqual } from '@concordat/tooling';
+import { type ClientNames } from '@concordat/shared-state/display-names';
+import { type ComparedTicket, type FollowedVoter, withEqual } from '@concordat/tooling';
 import { namesIn } from '../clients/shown-names';
 import { type Output } from '../output/output';
 import { type LinkOf } from './links';
@@ -8,7 +9,7 @@ import { type Draft, type WebhookParts } from './webhook';
 import { type WebhookMessage } from './webhook-request';
 
 export interface LinkedTicket {
-  readonly ticket: Ticket;
+  readonly ticket: ComparedTicket;
   readonly links: readonly VoteLink[];
 }
 
@@ -16,6 +17,8 @@ export interface LinkedTicket {
 export interface Notification extends LinkedTicket {
   readonly swarmId: string;
   readonly requesterName: string | undefined;
+  /** The names of the approvers in the ticket's earlier rejections. */
+  readonly rejecterNames?: ClientNames;
   /** The ticket's version of its policy, or undefined if the lookup failed. */
   readonly policy: Pick<Policy, 'unit'> | undefined;
 }
@@ -85,6 +88,7 @@ async function withFacts(
     ticket: compared,
     links,
     requesterName: names[ticket.requester],
+    rejecterNames: await namesIn(swarm, compared.rejections, { json: false }),
     policy,
   };
 }

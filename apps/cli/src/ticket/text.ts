@@ -3,10 +3,11 @@ import { currentPolicy } from '@concordat/client/internal';
 import { amountText, keysOf } from '@concordat/shared-state';
 import { markedText, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import { ticketWarnings } from '@concordat/shared-state/warnings';
-import { cellText } from '@concordat/tooling';
+import { cellText, type ComparedTicket } from '@concordat/tooling';
 import { type ClientNames, shownKey, withLabel } from '@concordat/shared-state/display-names';
 import { clientText } from '../clients/shown-names';
 import { blockLines, fieldLines } from './layout';
+import { rejectedText } from './rejection-text';
 
 /**
  * Escapes a requester's text for display to an approver. Invisible or direction-changing characters could otherwise
@@ -47,6 +48,16 @@ export const awaitedText = ({ waiting_for: ids }: Ticket, names: ClientNames, po
 export const voteText = ({ voter, key = voter, name, approve, reason }: TicketVote, names: ClientNames): string =>
   `${approverText(key, names, name)} ${approve ? 'approves' : 'rejects'}${reason && `: ${visible(reason)}`}`;
 
+/** Describes each earlier rejection of a ticket in one line. The quotes keep a reason from imitating other text. */
+export function rejectionLines({ rejections }: ComparedTicket, names: ClientNames): string[] {
+  const { votes = [], omitted = 0 } = rejections ?? {};
+  const lines = votes.map((each) => {
+    const { voter, key = voter, name, reason } = each;
+    return `${approverText(key, names, name)} ${rejectedText(each)}${reason && `: ${visible(JSON.stringify(reason))}`}`;
+  });
+  return omitted === 0 ? lines : [...lines, `${omitted} more, which are not shown`];
+}
+
 /**
  * Fetches the ticket's policy, to show its unit and the awaited approvers, with the keys that they have now. Resolves
  * with undefined on failure, and plain numbers and ids are then shown instead.
@@ -73,11 +84,13 @@ export async function shownPolicy(
 export const argumentsSummary = ({ arguments: text, arguments_bytes: bytes }: Ticket, whenPrivate: string): string =>
   text ?? (bytes === undefined ? whenPrivate : `${bytes} bytes, stored separately`);
 
-/** Returns the warnings and the whole purpose of a ticket that waits for votes, for views with one line per ticket. */
-export const approverNotes = (ticket: Ticket): string =>
-  ticket.state === 'asked'
-    ? [...ticketWarnings(ticket), ...(ticket.purpose === '' ? [] : [`Purpose: ${visible(ticket.purpose)}`])].join(' ')
-    : '';
+/** Returns the warnings, earlier rejections and whole purpose of a waiting ticket, for views with one line per ticket. */
+export function approverNotes(ticket: ComparedTicket, names: ClientNames): string {
+  if (ticket.state !== 'asked') return '';
+  const rejections = rejectionLines(ticket, names).map((line) => `Earlier vote: ${line}.`);
+  const purpose = ticket.purpose === '' ? [] : [`Purpose: ${visible(ticket.purpose)}`];
+  return [...ticketWarnings(ticket), ...rejections, ...purpose].join(' ');
+}
 
 interface TicketDisplay {
   readonly names?: ClientNames;
@@ -93,7 +106,7 @@ interface TicketDisplay {
 const VALUE_COLUMN = 16;
 
 /** Formats all fields of a ticket, followed by its multi-line texts. */
-export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
+export function ticketText(ticket: ComparedTicket, more: TicketDisplay = {}): string {
   const { state, budget, votes, requester, purpose } = ticket;
   const { names = {}, checked, link, columns = Infinity } = more;
   const { json, blocks } = splitTextBlocks(ticket.arguments ?? checked ?? '');
@@ -115,6 +128,7 @@ export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
       `${amountText(ticket.cost_max, unit)}${source}${budget === null ? '' : `, charged to the budget "${budget}"`}`,
     ],
     ...ticketWarnings(ticket).map((warning) => ['warning', warning] as const),
+    ...rejectionLines(ticket, names).map((line) => ['earlier vote', line] as const),
     ['cost', ticket.cost === null ? undefined : amountText(ticket.cost, unit)],
     ['ticket key', visible(ticket.key)],
     ['requester', clientText(requester, names)],

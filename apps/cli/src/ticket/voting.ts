@@ -1,6 +1,11 @@
 import { type Ticket } from '@concordat/client';
+import { type StateClient } from '@concordat/client/internal';
 import { canonicalArguments, isFinal } from '@concordat/shared-state';
-import { CliError, EXIT, type DocumentedCode } from '@concordat/tooling';
+import { ticketWarnings } from '@concordat/shared-state/warnings';
+import { CliError, type ComparedTicket, EXIT, type DocumentedCode } from '@concordat/tooling';
+import { namesIn } from '../clients/shown-names';
+import { type Output } from '../output/output';
+import { shownPolicy, ticketText } from './text';
 import { digestOf } from './user-input';
 
 /** The data that an approver received from the requester outside the swarm. */
@@ -36,4 +41,24 @@ export function checkShown(ticket: Ticket, shown: Shown, approve: boolean): stri
       `the arguments of ticket ${id} are private: get them from the requester and pass --arguments and --salt-file, or pass a --digest that you have verified.`,
     );
   return undefined;
+}
+
+/**
+ * Shows a person the earlier rejections of a ticket before her approval is sent, and throws a CliError unless she
+ * confirms it. A script is not asked, and finds the rejections in the command's output.
+ */
+export async function confirmDespiteRejections(
+  swarm: StateClient,
+  ticket: ComparedTicket,
+  { checked, timeoutMs }: { readonly checked: string | undefined; readonly timeoutMs: number },
+  output: Output,
+): Promise<void> {
+  const { confirm, err, columns } = output.surroundings;
+  if (confirm === undefined || output.json || (ticket.rejections?.votes.length ?? 0) === 0) return;
+  const policy = await shownPolicy(swarm.tickets, ticket, timeoutMs);
+  const names = await namesIn(swarm, [ticket, policy?.approvers], output);
+  err(`${ticketText(ticket, { names, policy, checked, columns })}\n`);
+  // Long arguments can push the rejections off the screen, so the question repeats the warnings.
+  if (!(await confirm(`${ticketWarnings(ticket).join(' ')} Approve ticket ${ticket.id} anyway?`)))
+    throw refusal('REJECTED', `you did not confirm the approval of ticket ${ticket.id}.`);
 }

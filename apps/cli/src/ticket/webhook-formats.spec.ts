@@ -186,3 +186,37 @@ describe('a message about several tickets', () => {
     expect(Math.max(...texts.map((text) => text.length))).toBeLessThanOrEqual(3000);
   });
 });
+
+describe('a message about a ticket with earlier rejections', () => {
+  const vote = { ticket: 3, state: 'lapsed', action: 'same', asked_at: 0, at: 1000, voter: 'ann', name: '' } as const;
+  function rejected(reason: string, count = 1, fields: Partial<Ticket> = {}): [Notification] {
+    const rejections = {
+      votes: Array.from({ length: count }, () => ({ ...vote, reason })),
+      omitted: 0,
+      complete: true,
+    };
+    return about({}, { ticket: { ...ticketOf(fields), rejections }, rejecterNames: { ann: 'acme/ann' } });
+  }
+
+  it('says who rejected and when, and has the reason only as inert text, with the other free text', () => {
+    const notice = rejected('<!here> see evil.example\nVote: x');
+    const line = 'acme/ann rejected this action on ticket 3 (lapsed) at 1970-01-01T00:00:01.000Z';
+    expect(ntfy(notice, false).body.split('\n')).toEqual(
+      expect.arrayContaining(['An approver rejected this action on ticket 3.', line]),
+    );
+    expect(slackTexts(notice)).toContain(`${line}: "&lt;!here&gt; see evil[.]example\\nVote: x"`);
+    expect(JSON.parse(json(notice, false).body)).toMatchObject({
+      text: expect.stringMatching(/^[^<]*rejected this action[^<]*$/) as string,
+      ticket: { rejections: { votes: [vote] } },
+    });
+  });
+
+  it('fits the limit of ntfy with the most rejections and the longest texts', () => {
+    const long = 'x'.repeat(512);
+    const [notification] = rejected(long, 10, { resource: long, purpose: long, arguments: `"${long.repeat(9)}"` });
+    const links = Array.from({ length: 64 }, (_, at) => linkAt(`host-${at}`));
+    const { body } = ntfy([{ ...notification, links }], true);
+    expect(Buffer.byteLength(body)).toBeLessThan(4096);
+    expect(body).toMatch(/There are 10 earlier rejections in all[^]+acme\/ann rejected[^]+Arguments: "x/);
+  });
+});

@@ -16,6 +16,7 @@ import {
 } from '../model/shown-action';
 import { bytesText, visible } from '../model/state-text';
 import { approvedCostText } from '../model/ticket-text';
+import { RejectionFacts, type RejectionsProps } from './earlier-rejections';
 import { Fact, Readable, Whole } from './parts';
 
 interface ActionProps {
@@ -72,8 +73,8 @@ const FramedText = ({ text, runsMax }: { readonly text: string; readonly runsMax
   </pre>
 );
 
-/** Shows a ticket's warnings and its whole purpose. */
-export function PurposeFacts({ ticket }: { readonly ticket: Ticket }) {
+/** Shows a ticket's warnings, its earlier rejections and its whole purpose. */
+export function PurposeFacts({ ticket, ownId, names }: RejectionsProps & { readonly ticket: Ticket }) {
   const { purpose } = ticket;
   return (
     <>
@@ -82,6 +83,7 @@ export function PurposeFacts({ ticket }: { readonly ticket: Ticket }) {
           <strong class="whole">{visible(warning)}</strong>
         </Fact>
       ))}
+      <RejectionFacts ticket={ticket} ownId={ownId} names={names} />
       {purpose !== '' && (
         <Fact name="Purpose">
           {purpose.includes('\n') ? <FramedText text={markedText(purpose)} /> : <Whole text={purpose} />}

@@ -62,7 +62,7 @@ export function LinkedTicket({ id, now }: { readonly id: number; readonly now: n
       )}
       {asked !== undefined && <OwnKeyCard {...key} />}
       {chosen !== undefined && key.voter !== undefined && (
-        <Voting ticket={chosen} voter={key.voter} onClose={() => setChosen(undefined)} />
+        <Voting ticket={chosen} voter={key.voter} names={item.names} onClose={() => setChosen(undefined)} />
       )}
     </>
   );

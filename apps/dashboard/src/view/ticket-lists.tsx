@@ -36,7 +36,7 @@ function Facts({
   const shown = useAction(ticket, isOpened);
   return (
     <dl class="action-facts">
-      <PurposeFacts ticket={ticket} />
+      <PurposeFacts ticket={ticket} ownId={ownId} names={names} />
       {budget !== null && <Fact name="Budget">{visible(budget)}</Fact>}
       <Fact name="Ticket key">
         <Whole text={key} />

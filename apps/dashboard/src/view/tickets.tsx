@@ -163,7 +163,13 @@ export function Tickets({ now }: { readonly now: number }) {
         </div>
       </div>
       {chosen !== undefined && key.voter !== undefined && (
-        <Voting key={chosen.id} ticket={chosen} voter={key.voter} onClose={() => setChosen(undefined)} />
+        <Voting
+          key={chosen.id}
+          ticket={chosen}
+          voter={key.voter}
+          names={last.answer.names}
+          onClose={() => setChosen(undefined)}
+        />
       )}
     </>
   );

@@ -1,3 +1,4 @@
+import type { ClientNames } from '@concordat/shared-state/display-names';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Ticket } from '../model/answers';
 import { isPrivate, NOTHING_PASTED, type Pasted } from '../model/shown-action';
@@ -13,6 +14,7 @@ interface VotingProps {
    */
   readonly ticket: Ticket;
   readonly voter: Voter;
+  readonly names: ClientNames | undefined;
   readonly onClose: () => void;
 }
 
@@ -50,7 +52,7 @@ function PasteFields({ pasted, onPasted }: { readonly pasted: Pasted; readonly o
 }
 
 /** A dialog in which a person votes on one ticket. */
-export function Voting({ ticket, voter, onClose }: VotingProps) {
+export function Voting({ ticket, voter, names, onClose }: VotingProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [pasted, setPasted] = useState(NOTHING_PASTED);
   const [reason, setReason] = useState('');
@@ -87,7 +89,7 @@ export function Voting({ ticket, voter, onClose }: VotingProps) {
         </button>
       </header>
       <dl class="action-facts">
-        <PurposeFacts ticket={ticket} />
+        <PurposeFacts ticket={ticket} ownId={voter.id} names={names} />
         <ActionFacts action={action} cost={cost} note={note} />
       </dl>
       {step !== 'counted' && (

@@ -32,6 +32,7 @@ class AsyncTickets:
     arguments_of = awaitable(Tickets.arguments_of)
     find = awaitable(Tickets.find)
     equal = awaitable(Tickets.equal)
+    rejections = awaitable(Tickets.rejections)
     list = awaitable(Tickets.list)
     vote = awaitable(Tickets.vote)
     revoke = awaitable(Tickets.revoke)

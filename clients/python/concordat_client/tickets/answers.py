@@ -120,6 +120,33 @@ class EqualTickets(TypedDict):
     indexed: bool
 
 
+class EarlierRejection(_OptionalVoteFields):
+    """An approver's vote against another ticket, with the `state` and `asked_at` of that `ticket`.
+
+    `action` is `same` if both tickets have the same digest. Otherwise they share only the ticket key, and it is
+    `other`, or `unknown` if private arguments prevent a comparison. The other fields are those of a `Vote`.
+    """
+
+    ticket: int
+    state: TicketState
+    action: Literal["same", "other", "unknown"]
+    asked_at: int
+    voter: str
+    name: str
+    reason: str
+
+
+class EarlierRejections(TypedDict):
+    """The result of `Tickets.rejections`: up to 10 `votes`, oldest ticket first, and the number of `omitted` ones.
+
+    `complete` is False if not all tickets were searched, so that an empty list does not mean that nobody rejected.
+    """
+
+    votes: list[EarlierRejection]
+    omitted: int
+    complete: bool
+
+
 class _ActionOptions(TypedDict, total=False):
     resource: str
     salt: str | None

@@ -18,6 +18,7 @@ from ..steps import run_blocking
 from .answers import (
     TICKET_STATES,
     Budget,
+    EarlierRejections,
     End,
     EqualTickets,
     Halt,
@@ -43,6 +44,7 @@ from .arguments import (
 )
 from .changes import changes_after
 from .large_arguments import INLINE_BYTES_MAX, ask_with_arguments, read_arguments
+from .rejections import earlier_rejections
 from .ticket_wait import TicketWait
 
 if TYPE_CHECKING:
@@ -224,6 +226,21 @@ class Tickets:
             if (before := page["next"]) is None:
                 tickets = [by_id[number] for number in sorted(by_id, reverse=True)]
                 return {"tickets": tickets, "more": page["more"], "indexed": page["indexed"]}
+
+    def rejections(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> EarlierRejections:
+        """Finds the votes against other tickets that have this ticket's action or key, among those that you may read.
+
+        Check them before you approve: a call requests a new ticket if a rejected one lapses. Before protocol 6, only
+        the newest tickets of the kind are searched, and `complete` is False if there are more.
+
+        Example:
+            earlier = approver.tickets.rejections(ticket)
+            if earlier["complete"] and not earlier["votes"]:
+                approver.tickets.vote(ticket, True)
+        """
+        # The response also names the current protocol, so the first call after an upgrade does not rely on lists.
+        own = self.get(ticket, timeout=timeout)
+        return earlier_rejections(self._session(), own, timeout)
 
     def list(
         self,

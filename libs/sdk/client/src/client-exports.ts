@@ -42,6 +42,8 @@ export type {
   CostTerms,
   CostTier,
   CostUnit,
+  EarlierRejection,
+  EarlierRejections,
   Halt,
   Policy,
   PolicyTerms,

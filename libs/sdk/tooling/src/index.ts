@@ -51,5 +51,5 @@ export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from '@concordat/crypto';
 export { makeFile, replaceFile, systemCode, type FileOwner } from '@concordat/files';
 export { withArguments } from './ticket-arguments';
-export { withEqual } from './ticket-comparison';
+export { type ComparedTicket, withEqual } from './ticket-comparison';
 export { requestTicket } from './ticket-request';

@@ -109,7 +109,7 @@ export function registerRevocations(party: Command, session: Session): void {
   command(
     'free',
     free,
-    'Delete the keys, leases and tickets of a revoked client, except tickets that may have run. If a new client has taken the name, pass the old client id. Needs a quorum.',
+    'Delete the keys, leases and tickets of a revoked client, except tickets that may have run or were rejected. If a new client has taken the name, pass the old client id. Needs a quorum.',
   );
 }
 
@@ -234,7 +234,7 @@ async function free({ sponsor, name, fullName }: NamedClient): Promise<Report> {
     `Freed ${fullName}: ${freed.keys} keys, ${freed.leases} leases and ${freed.tickets} tickets.`,
     ...(freed.kept_keys + freed.kept_tickets === 0
       ? []
-      : [`Kept ${freed.kept_keys} keys, and ${freed.kept_tickets} tickets that may have run.`]),
+      : [`Kept ${freed.kept_keys} keys, and ${freed.kept_tickets} tickets that may have run or were rejected.`]),
   ];
   return { ...freed, lines };
 }

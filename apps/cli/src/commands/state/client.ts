@@ -52,7 +52,9 @@ export function registerClient(client: Command, session: Session): void {
       .command('free')
       .option('--after <cursor>', 'continue at the position that `concordat operator change submit` printed'),
   )
-    .description('Remove what a revoked client holds, except tickets that may have run. Requires an operator key.')
+    .description(
+      'Remove what a revoked client holds, except tickets that may have run or were rejected. Requires an operator key.',
+    )
     .argument('<client>', CLIENT_FORMS)
     .action(
       session.action((text: string, options: FreeOptions) =>

@@ -2,8 +2,17 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Ticket, type TicketFilter } from '@concordat/client';
 import { linksText, voteLinks } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
+import { type ClientNames } from '@concordat/shared-state/display-names';
 import { costWarning } from '@concordat/shared-state/warnings';
-import { EXIT, renderTable, shortened, withArguments, withEqual, type ExitCode } from '@concordat/tooling';
+import {
+  type ComparedTicket,
+  EXIT,
+  renderTable,
+  shortened,
+  withArguments,
+  withEqual,
+  type ExitCode,
+} from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { writeOutput } from '../../output/output-file';
@@ -92,8 +101,8 @@ function rowOf(ticket: Ticket, own: TicketsOfKey): unknown[] {
   return [id, state, kind, cell(resource), cell(key), argumentsCell, costCell, who.join(', ')];
 }
 
-function noteLine(ticket: Ticket): string {
-  const notes = approverNotes(ticket);
+function noteLine(ticket: ComparedTicket, names: ClientNames): string {
+  const notes = approverNotes(ticket, names);
   return notes && `\nticket ${ticket.id}: ${notes}`;
 }
 
@@ -107,7 +116,8 @@ async function list(options: ListOptions, session: Session): Promise<ExitCode> {
       ? undefined
       : await new ClientArguments(options, session).id(options.client, '--client', 'refer');
   const linkOf = ticketLinks(options, session);
-  return withSwarm(options, session, async ({ tickets }) => {
+  return withSwarm(options, session, async (swarm) => {
+    const { tickets } = swarm;
     const { id: me = '' } = tickets;
     const policies = await tickets.policies({ timeoutMs });
     const own = new TicketsOfKey(me, policies);
@@ -124,16 +134,22 @@ async function list(options: ListOptions, session: Session): Promise<ExitCode> {
       before = page.next;
     }
     const more = found.length > limit;
-    const shown: Ticket[] = [];
+    const shown: ComparedTicket[] = [];
     for (const left = found.slice(0, limit); left.length > 0;) {
       const searches = left.splice(0, SEARCHES_AT_ONCE).map((each) => withEqual(tickets, each, { timeoutMs }));
       shown.push(...(await Promise.all(searches)));
     }
+    const names = await namesIn(
+      swarm,
+      shown.map((each) => each.rejections),
+      session.output,
+    );
     session.output.result({ tickets: shown.map((each) => ({ ...each, link: linkOf(each.id) })), more }, () => {
       const head = ['ticket', 'state', 'kind', 'resource', 'ticket key', 'arguments', 'cost', 'waits for'];
       const rows = shown.map((each) => rowOf(each, own));
       const rest = more ? '\nThere are older tickets: increase --limit to see them.' : '';
-      return rows.length === 0 ? 'no tickets' : `${renderTable(head, rows)}${shown.map(noteLine).join('')}${rest}`;
+      const notes = shown.map((each) => noteLine(each, names)).join('');
+      return rows.length === 0 ? 'no tickets' : `${renderTable(head, rows)}${notes}${rest}`;
     });
     return EXIT.done;
   });

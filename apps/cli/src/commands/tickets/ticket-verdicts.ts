@@ -23,7 +23,7 @@ import {
   ticketArgument,
 } from '../../ticket/user-input';
 import { shownPolicy, stateText, ticketText } from '../../ticket/text';
-import { checkShown } from '../../ticket/voting';
+import { checkShown, confirmDespiteRejections } from '../../ticket/voting';
 import { ticketLinks } from '../../ticket/links';
 import { namesIn } from '../../clients/shown-names';
 
@@ -62,7 +62,9 @@ const endOptions = (command: Command): Command =>
 /** Registers `concordat ticket vote`, `revoke` and `settle`. */
 export function registerTicketVerdicts(ticket: Command, session: Session): void {
   const voting = reasonOption(ticket.command('vote'))
-    .description('Approve or reject a ticket, and print the action that you voted on.')
+    .description(
+      'Approve or reject a ticket, and print the action that you voted on. On a terminal, asks before it approves an action or key that was rejected before.',
+    )
     .addArgument(ticketArgument())
     .addArgument(new Argument('<vote>', 'your vote').choices(['approve', 'reject']));
   argumentOptions(voting, "vote only if these are the ticket's arguments")
@@ -118,6 +120,7 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
     const whole = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
     const asked = await withEqual(tickets, whole, { timeoutMs });
     const checked = checkShown(asked, shown, approve);
+    if (approve) await confirmDespiteRejections(swarm, asked, { checked, timeoutMs }, session.output);
     const voted = await tickets.vote(asked, approve, { reason, timeoutMs }).catch(async (thrown: unknown) => {
       throw await withVoteAdvice(thrown, tickets, sameSwarmCommand(options, session), { timeoutMs });
     });

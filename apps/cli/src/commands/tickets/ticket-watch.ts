@@ -1,7 +1,15 @@
 import { type CallOptions, type Ticket, type TicketChange } from '@concordat/client';
 import { type LinkCache, type StateClient, type VoteLink, voteLinks } from '@concordat/client/internal';
 import { type ClientNames, isClientId } from '@concordat/shared-state/display-names';
-import { EXIT, follow, FollowedVoter, waitingFor, withEqual, type ExitCode } from '@concordat/tooling';
+import {
+  type ComparedTicket,
+  EXIT,
+  follow,
+  FollowedVoter,
+  waitingFor,
+  withEqual,
+  type ExitCode,
+} from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { clientText, namesIn } from '../../clients/shown-names';
@@ -61,7 +69,7 @@ function changeText(change: TicketChange, link: string | undefined, names: Clien
   }
   const { ticket } = change;
   const more = ticket.reason === '' ? argumentsSummary(ticket, 'private arguments') : ticket.reason;
-  const notes = approverNotes(ticket);
+  const notes = approverNotes(ticket, names);
   const last = notes === '' ? (link ?? []) : [link ?? '', notes];
   return [change.revision, 'ticket', ticket.id, ticket.state, actionText(ticket), visible(more), last]
     .flat()
@@ -98,10 +106,10 @@ async function print(
 ): Promise<void> {
   let left = linesMax;
   for await (const watched of changes) {
-    const change =
+    const change: TicketChange & { readonly ticket?: ComparedTicket } =
       'ticket' in watched ? { ...watched, ticket: await withEqual(swarm.tickets, watched.ticket, limits) } : watched;
     const fields = linkFields('ticket' in change ? await linksOf(change.ticket) : []);
-    const names = 'ticket' in change ? {} : await namesIn(swarm, change.terms, output);
+    const names = await namesIn(swarm, 'ticket' in change ? change.ticket.rejections : change.terms, output);
     output.result({ ...change, ...fields }, () => changeText(change, fields.link, names));
     if (--left === 0) return;
   }

@@ -63,13 +63,28 @@ describe("a ticket on the approvers' page", () => {
     });
   });
 
+  it.each([4, 5, 6])('shows the rejection of a former approver in protocol %i', async (protocol) => {
+    scene.protocol = protocol;
+    // Without the field `ticket`, members return no rejections, as in protocol 5.
+    const withoutTicket = ({ kind, digest }: { kind: string; digest: string }) =>
+      ({ op: 'equal_tickets', kind, digest }) as const;
+    if (protocol === 5) scene.changeRead = (read) => (read.op === 'equal_tickets' ? withoutTicket(read) : read);
+    scene.admit('n0', 'bob');
+    scene.vote(scene.ticket, 'bob', { approve: false, reason: 'fraud' });
+    scene.expire(scene.ticket);
+    scene.policy({ approvers: [{ id: scene.alice.id }], rule: 1 });
+    const { equal, names } = await scene.review(scene.ticketIn('asked'));
+    expect(equal.rejections).toMatchObject({ votes: [{ ticket: scene.ticket, reason: 'fraud' }], complete: true });
+    expect(names[equal.rejections.votes[0]!.voter]).toBe('n0/bob');
+  });
+
   it('reports that the search for equal actions was cut off', async () => {
     scene.protocol = 4;
     scene.changeRead = (read) => (read.op === 'list_tickets' ? { ...read, limit: 1 } : read);
     for (let count = 1; count < SEARCH_PAGES_MAX; count++) scene.ticketIn('asked');
     expect((await scene.review()).equal.isCutOff).toBe(false);
     scene.ticketIn('asked');
-    expect((await scene.review()).equal.isCutOff).toBe(true);
+    expect((await scene.review()).equal).toMatchObject({ isCutOff: true, rejections: { complete: false } });
   });
 
   it('keeps the policy version under which it was requested', async () => {

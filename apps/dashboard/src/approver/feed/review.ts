@@ -86,7 +86,11 @@ export async function readReview(session: Session, id: number, last?: Review): P
   const able = approvers.filter((each) => keysOf(each).some((key) => participants.statusOf(key) === 'active'));
   const canVote = (approver: string): boolean => able.some((each) => each.id === approver);
   const rejection = policy && rejectionOf(ticket, policy, standing.approver, canVote);
-  const names = withApproverNames(participants.names, ticket, approvers);
+  const former = equal.rejections.votes
+    .map(({ voter }) => voter)
+    .filter((voter) => !approvers.some((each) => each.id === voter));
+  const { names: formerNames } = await readParticipants(session, former);
+  const names = withApproverNames({ ...formerNames, ...participants.names }, ticket, approvers);
   const requester = participants.requesterOf(ticket);
   return { ...standing, revision, ticket, policy, json, names, budget, equal, requester, rejection };
 }

@@ -8,6 +8,7 @@ import { castVote, mayApprove } from '../feed/vote';
 import { ProblemError } from '../model/problems';
 import { REJECTIONS } from '../model/rejection';
 import { REQUESTER_WARNINGS, statusOf } from '../model/wording';
+import { EarlierRejections } from './earlier-rejections';
 import { Button, Notice, Pending, ProblemNotice, Title } from './parts';
 import { Action, Details, Summary, Votes, Warnings } from './ticket-facts';
 
@@ -56,6 +57,7 @@ export function TicketScreen({ session, id }: { readonly session: Session; reado
   return (
     <>
       <Summary {...review} />
+      <EarlierRejections {...review} />
       <Warnings {...review} />
       <Action {...review} />
       <Votes {...review} />

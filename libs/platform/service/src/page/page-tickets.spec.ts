@@ -31,11 +31,12 @@ describe("the web dashboard's ticket list", () => {
     kinds: ['pay', 'moved'],
     approvers: [{ id: 'a', name: 'Ada' }, { id: 'b' }, { id: 'c' }],
   };
+  const NONE = { votes: [], omitted: 0, complete: true };
   const newest = { rule: 1, kinds: ['pay'], approvers: [{ id: 'a', keys: ['a', 'k'] }, { id: 'd' }] };
   const budgets = Array.from({ length: 30 }, (_, n) => ({ name: `b${n}`, limit: 100, spent: 0, reserved: n }));
   const answer = (name: string, { state, version, party }: Fields): object => {
     if (name === 'get_policy') return { policy: version === 1 ? recorded : newest };
-    if (name === 'equal_tickets') return { tickets: [], next: null, indexed: true };
+    if (name === 'equal_tickets') return { tickets: [], next: null, indexed: true, rejections: NONE };
     if (name !== 'list_tickets') return { budgets, halts: [], policies: [newest], more: false };
     return state === 'asked' && party !== 'k'
       ? { tickets: [ticket(7, 'pay'), ticket(6, 'moved')], next: 6 }
@@ -65,6 +66,33 @@ describe("the web dashboard's ticket list", () => {
       ...(name === 'equal_tickets' && result),
     }));
     expect((await pageTickets(members, {})).asked.tickets[0]?.equal).toEqual(equal);
+  });
+
+  const some = { ...NONE, votes: [{ ticket: 2, reason: 'fraud' }] };
+  const rejected = { id: 2, kind: 'pay', votes: [{ approve: false, reason: 'fraud' }] };
+  const fail = (): never => {
+    throw new Error('no member responds');
+  };
+  it.each<[string, (question: Fields) => object, () => object, object | undefined]>([
+    ['none', () => ({}), fail, undefined],
+    ["the members' index", () => ({ rejections: some }), fail, some],
+    ['the last page', ({ before }) => (before === 1 ? { rejections: some } : { next: 3 }), fail, some],
+    ['a list', () => ({ rejections: undefined }), () => ({ tickets: [rejected], next: null }), some],
+    [
+      'a list that is cut off',
+      () => ({ rejections: undefined }),
+      () => ({ tickets: [], next: 3 }),
+      { complete: false },
+    ],
+    ['a failed list', () => ({ rejections: undefined }), fail, { complete: false }],
+    ['a failed search', fail, fail, { complete: false }],
+  ])('reports the earlier rejections from %s', async (_name, search, list, rejections) => {
+    const { members } = membersThat((name, question) => {
+      if (name === 'list_tickets' && question['kind'] === 'pay') return list();
+      return { ...answer(name, question), ...(name === 'equal_tickets' && search(question)) };
+    });
+    const [shown] = (await pageTickets(members, {})).asked.tickets;
+    expect({ rejections: shown?.rejections }).toMatchObject({ rejections });
   });
 
   it("lists the tickets that wait for an approver's second key", async () => {

@@ -19,6 +19,7 @@ import {
   TicketsOfKey,
 } from '@concordat/shared-state';
 import { type PageAnswers } from './page-answers';
+import { type Comparison, createComparison } from './ticket-comparison';
 
 type Members = Pick<PageAnswers, 'ofMembers'>;
 type Answer = AnswerOf<'get_page_tickets'>;
@@ -76,32 +77,14 @@ async function withUnit(
   return unit === undefined ? ticket : { ...ticket, unit };
 }
 
-/** Returns the field `equal` of a waiting ticket. Only the first page is read, because the live page polls. */
-async function equalTo(
-  members: Members,
-  { id, kind, resource, digest }: Ticket,
-): Promise<Pick<Answer['asked']['tickets'][number], 'equal'>> {
-  try {
-    const question = { kind, resource, digest, ticket: id, by_position: true };
-    const { tickets, next, indexed } = await members.ofMembers('equal_tickets', question, {
-      timeoutMs: LOOKUP_TIMEOUT_MS,
-    });
-    if (tickets.length > 0) return { equal: tickets.map((each) => ({ id: each.id, state: each.state })) };
-    return next === null && indexed ? {} : { equal: null };
-  } catch (thrown) {
-    // A member before protocol 5 rejects the request.
-    return thrown instanceof ApiError && thrown.code === 'INVALID_FIELD' ? {} : { equal: null };
-  }
-}
-
 /**
  * Adds to a ticket the list of approvers whose votes are still awaited. An approver that an operator removed from the
  * policy after the ticket was requested is still listed, but cannot vote (Spec §15.4).
  */
 async function withVoters(
-  members: Members,
   ticket: Ticket,
   policy: ReturnType<typeof policiesOf>,
+  compare: Comparison,
 ): Promise<Answer['asked']['tickets'][number]> {
   const [recorded, newest] = await Promise.all([policy(ticket.policy, ticket.policy_version), policy(ticket.policy)]);
   const { approvers } = newest.kinds.includes(ticket.kind) ? newest : recorded;
@@ -111,8 +94,8 @@ async function withVoters(
       const current = approvers.find((each) => each.id === id);
       return { id, name, ...(current?.keys && { keys: [...current.keys] }), may_vote: current !== undefined };
     });
-  const [shown, equal] = await Promise.all([withUnit(ticket, policy), equalTo(members, ticket)]);
-  return { ...shown, ...equal, rule: ruleFor(recorded, ticket.cost_max), awaited };
+  const [shown, compared] = await Promise.all([withUnit(ticket, policy), compare(ticket)]);
+  return { ...shown, ...compared, rule: ruleFor(recorded, ticket.cost_max), awaited };
 }
 
 /**
@@ -130,7 +113,8 @@ export async function pageTickets(
     members.ofMembers('list_halts', {}),
   ]);
   const policy = policiesOf(members);
-  const tickets = await Promise.all(asked.tickets.map((ticket) => withVoters(members, ticket, policy)));
+  const compare = createComparison(members);
+  const tickets = await Promise.all(asked.tickets.map((ticket) => withVoters(ticket, policy, compare)));
   return {
     asked: { tickets, next: asked.next },
     unsure: { tickets: await Promise.all(unsure.tickets.map((ticket) => withUnit(ticket, policy))), next: unsure.next },
@@ -156,7 +140,7 @@ async function passkeyOrigins(members: Members, { awaited }: Answer['asked']['ti
 export async function pageTicket(members: Members, id: number): Promise<AnswerOf<'get_page_ticket'>> {
   const { ticket } = await members.ofMembers('get_ticket', { ticket: id, wait_ms: 0 });
   if (ticket.state !== 'asked') return { ticket: await withUnit(ticket, policiesOf(members)) };
-  const asked = await withVoters(members, ticket, policiesOf(members));
+  const asked = await withVoters(ticket, policiesOf(members), createComparison(members));
   // The lookup fails before protocol 4, which has no passkeys.
   const origins = await passkeyOrigins(members, asked).catch(() => []);
   return { ticket: asked, ...(origins.length > 0 && { passkey_origins: origins }) };

@@ -1,5 +1,6 @@
 import { type CallOptions, type SwarmClient, type Ticket } from '@concordat/client';
 import { clientIdsIn, type ClientNames, namesOf, shownKey } from '@concordat/shared-state/display-names';
+import { type ComparedTicket } from '@concordat/tooling';
 import { type Answer } from './answer';
 import { ANSWER_BYTES_MAX, sizeOf } from './answer-size';
 
@@ -24,11 +25,12 @@ async function replacedNames(
 
 /** Adds the names of the admitted clients in a result's tickets, unless the lookup fails or the names do not fit. */
 export async function withNames(answer: Answer, swarm: SwarmClient, signal: AbortSignal): Promise<Answer> {
-  const tickets = [answer['ticket'] ?? answer['tickets'] ?? []].flat() as Partial<Ticket>[];
+  const tickets = [answer['ticket'] ?? answer['tickets'] ?? []].flat() as Partial<ComparedTicket>[];
   const involved = tickets.map((each) => [
     each.requester,
     each.waiting_for,
     each.votes?.map(({ voter, key = voter }) => key),
+    each.rejections?.votes.map(({ voter, key = voter }) => key),
   ]);
   const ids = clientIdsIn([answer['you'], involved]);
   if (ids.length === 0) return answer;

@@ -106,10 +106,10 @@ export class TicketReader {
     return this.loaded;
   }
 
-  /** Returns the part of the ticket's JSON text that starts at `offset`. */
-  part(ticket: Ticket, offset: number): Answer {
+  /** Returns the part of the ticket's JSON text that starts at `offset`, and fits beside `takenBytes`. */
+  part(ticket: Ticket, offset: number, takenBytes = 0): Answer {
     const text = JSON.stringify(wholeTicket(ticket));
-    const part = fittingPart(text, offset, CONTENT_BYTES_MAX - sizeOf(verdictsOf(ticket)));
+    const part = fittingPart(text, offset, CONTENT_BYTES_MAX - takenBytes - sizeOf(verdictsOf(ticket)));
     const end = offset + part.length;
     const isLast = end >= text.length;
     const { shownThrough = 0, isWhole = false } = this.readings.get(nameOf(ticket)) ?? {};

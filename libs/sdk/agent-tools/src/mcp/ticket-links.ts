@@ -2,7 +2,8 @@ import { type SwarmClient, type Ticket } from '@concordat/client';
 import { type LinkCache, voteLinks } from '@concordat/client/internal';
 import { withEqual } from '@concordat/tooling';
 import { type Answer } from './answer';
-import { sizeOf } from './answer-size';
+import { CONTENT_BYTES_MAX, sizeOf } from './answer-size';
+import { rejectionsOf } from './shown-rejections';
 import { type LinkOf, shownTicket, warningsOf } from './shown-ticket';
 
 /** The host's timeout leaves little time after the longest `ticket_wait`. */
@@ -10,7 +11,10 @@ const LOOKUP_MS = 750;
 /** The share of the bytes that a result reserves beside its main content. */
 const LINKS_BYTES_MAX = 500;
 
-/** Returns `shownTicket` with the members' equal actions, and the links on which the awaited approvers can vote. Never rejects. */
+/**
+ * Returns `shownTicket` with the equal actions, the earlier rejections, and the links on which the awaited approvers can
+ * vote. Never rejects.
+ */
 export async function shownWithLinks(
   swarm: SwarmClient,
   ticket: Ticket,
@@ -23,7 +27,8 @@ export async function shownWithLinks(
     withEqual(swarm.tickets, ticket, { signal: options.signal, timeoutMs: LOOKUP_MS }),
   ]);
   const links = found.map(({ link, passkeys }) => ({ link, passkeys }));
-  const shown = { ...shownTicket(ticket), ...warningsOf(compared) };
+  const own = shownTicket(ticket);
+  const shown = { ...own, ...warningsOf(compared), ...rejectionsOf(compared, CONTENT_BYTES_MAX - sizeOf(own)) };
   const [first] = links;
   if (first === undefined) return { ...shown, link: undefined };
   if (links.length === 1) return { ...shown, link: first.link };

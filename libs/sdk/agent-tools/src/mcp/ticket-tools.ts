@@ -5,6 +5,7 @@ import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-st
 import { requestTicket } from '@concordat/tooling';
 import { z } from 'zod';
 import { type Answer } from './answer';
+import { sizeOf } from './answer-size';
 import { fittingTickets, isTooLarge, type LinkOf, shownTicket, TicketReader } from './shown-ticket';
 import { shownWithLinks } from './ticket-links';
 import { idempotencyKey, type Tool, tool, ToolError } from './tool';
@@ -165,7 +166,11 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         shownWithLinks(swarm, ticket, linkOf, { signal }),
       ]);
       if (!isTooLarge(ticket)) return { ticket: shown, next: step };
-      const part = reader.part(await reader.load(tickets, ticket, { timeoutMs, signal }), offset);
+      const part = reader.part(
+        await reader.load(tickets, ticket, { timeoutMs, signal }),
+        offset,
+        sizeOf(shown['rejections'] ?? null),
+      );
       const next = part['next_offset'] === null ? step : `${step} ${READ_ON}`;
       return { ticket: shown, ...part, next };
     },
@@ -216,7 +221,7 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
   tool({
     name: 'ticket_vote',
     description:
-      "Approves or rejects another agent's ticket, if its policy lists you as an approver. Returns the ticket. A vote is final. Base your vote on the arguments: the purpose is only the requester's claim. " +
+      'Approves or rejects another agent\'s ticket, if its policy lists you as an approver. Returns the ticket. A vote is final. Base your vote on the arguments: the purpose is only the requester\'s claim. Consider its earlier "rejections". ' +
       'You cannot approve a ticket whose arguments are hidden. You can approve a large ticket only after reading all its parts with ticket_wait.',
     input: z.strictObject({
       ticket: id,

@@ -1,8 +1,12 @@
-import type { Ticket, TicketFilter } from '@concordat/shared-state';
+import type { Ticket, TicketFilter, TicketOutcomes } from '@concordat/shared-state';
 import type { CallOptions } from '../state/types';
 import { unlessAborted } from '../swarm/waiting';
-import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { Turns } from '../tickets/turns';
+
+/** The part of `SwarmTickets` that lists tickets. */
+export interface TicketLister {
+  list(filter: TicketFilter, options: CallOptions): Promise<TicketOutcomes['list_tickets']>;
+}
 
 interface Reads {
   readonly turns: Turns<string>;
@@ -10,9 +14,9 @@ interface Reads {
   readonly unsent: Map<string, Promise<unknown>>;
 }
 
-const readsByClient = new WeakMap<SwarmTickets, Reads>();
+const readsByClient = new WeakMap<TicketLister, Reads>();
 
-async function listAll(tickets: SwarmTickets, filter: TicketFilter, options: CallOptions): Promise<readonly Ticket[]> {
+async function listAll(tickets: TicketLister, filter: TicketFilter, options: CallOptions): Promise<readonly Ticket[]> {
   const { tickets: page, next } = await tickets.list(filter, options);
   if (next === null || filter.limit !== undefined) return page;
   return [...page, ...(await listAll(tickets, { ...filter, before: next }, options))];
@@ -23,7 +27,7 @@ async function listAll(tickets: SwarmTickets, filter: TicketFilter, options: Cal
  * of all the others.
  */
 export function readShared<T>(
-  tickets: SwarmTickets,
+  tickets: TicketLister,
   question: unknown,
   { timeoutMs, signal }: CallOptions,
   read: (options: CallOptions) => Promise<T>,
@@ -43,7 +47,7 @@ export function readShared<T>(
 
 /** Lists all matching tickets, or with a `limit` one page. */
 export const listShared = (
-  tickets: SwarmTickets,
+  tickets: TicketLister,
   filter: TicketFilter,
   options: CallOptions,
 ): Promise<readonly Ticket[]> => readShared(tickets, filter, options, (limits) => listAll(tickets, filter, limits));

@@ -61,6 +61,7 @@ export const OPTIONS = {
   'tickets.get': CALL,
   'tickets.find': [...CALL, 'action'],
   'tickets.equal': [...CALL, 'ignore', 'byPosition'],
+  'tickets.rejections': CALL,
   'tickets.list': CALL,
   'tickets.wait': [...CALL, 'until', 'waitMs'],
   'tickets.watch': [...CALL, 'kind', 'after'],

@@ -17,8 +17,8 @@ export interface Started {
 const CALL_ID_BYTES = 16;
 
 /**
- * Returns whether a member rejected a valid `lock` or `cancel_lock` request because of the swarm's protocol. A member of
- * version 0.2.0 reports the new fields as invalid.
+ * Returns whether a member rejected a valid request because of the swarm's protocol. A member of an older version
+ * reports newer fields and operations as invalid.
  */
 export const isUnsupported = (thrown: unknown): boolean =>
   hasCode(thrown, 'INVALID_FIELD') || (thrown instanceof RefusedRequest && thrown.code === 'NOT_SUPPORTED');

@@ -1,6 +1,7 @@
 import { originId, portableHash, swarmId, protocolOf, utf8Length, type ProtocolFeature } from '@concordat/protocol';
 import {
   type Ask,
+  type EarlierRejections,
   type Halt,
   type HaltScope,
   type Policy,
@@ -22,6 +23,7 @@ import { checkedRequest, checkRevision, invalid } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText } from './action-digest';
 import { awaitApproval } from './await-approval';
+import { earlierRejections } from './earlier-rejections';
 import { fetchReceipt } from './fetch-receipt';
 import { lookUpKeys } from './key-lookup';
 import { type ArgumentsSender, askWithArguments, createSenders, readArguments } from './large-arguments';
@@ -231,6 +233,25 @@ export class SwarmTickets {
       if (next === null) return { tickets: [...byId.values()].sort((a, b) => b.id - a.id), more, indexed };
       before = next;
     }
+  }
+
+  /**
+   * Finds the votes against other tickets that have this ticket's action or key, among the tickets that this client may
+   * read. Check them before you approve: a call requests a new ticket if a rejected one lapses.
+   *
+   * Before protocol 6, only the newest tickets of the kind are searched, and `complete` is false if there are more.
+   *
+   * @example
+   * ```ts
+   * const { votes, complete } = await approver.tickets.rejections(ticket);
+   * if (complete && votes.length === 0) await approver.tickets.vote(ticket, true);
+   * ```
+   */
+  async rejections(ticketOrId: Ticket | TicketId, options: CallOptions = {}): Promise<EarlierRejections> {
+    checkOptions('tickets.rejections', options);
+    const isWhole = typeof ticketOrId === 'object' && ticketOrId.partial === undefined;
+    const id = typeof ticketOrId === 'object' ? ticketOrId.id : ticketOrId;
+    return earlierRejections(this, this.channel, isWhole ? ticketOrId : await this.get(id, options), options);
   }
 
   /**
