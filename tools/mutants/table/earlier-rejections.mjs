@@ -48,7 +48,13 @@ export const EARLIER_REJECTIONS = [
       'scope.hasTicket(ticket)',
       'true',
     ],
-    ['rejection-shrinks-early', RECOVERS, RETENTION, ' && !hasRejection(ticket)', ''],
+    [
+      'rejection-shrinks-early',
+      'stays full if all of them have a rejection',
+      RETENTION,
+      ' && !hasRejection(ticket)',
+      '',
+    ],
     ['lapsed-ticket-fills-quota', RECOVERS, RETENTION, " || ticket.state === 'lapsed'", ''],
     [
       'rejection-shrinks-during-upgrade',

@@ -142,10 +142,11 @@ describe('many rejections', () => {
   });
 
   it('on large tickets end the search, which says so, and still has the oldest of the action and of the key', () => {
-    const large = (fill: string) => ({ arguments: JSON.stringify(fill.repeat(16_000)) });
-    const oldest = [lapse(reject(ask('invoice', OTHER))), lapse(reject(ask('other', large('a'))))];
-    for (let count = 0; count < 80; count++) lapse(reject(ask('other', large('a')), 'cat'));
-    const own = ask('invoice', large('a'));
+    // A ticket stores each of these characters in 4 bytes.
+    const large = { arguments: JSON.stringify('"'.repeat(8000)) };
+    const oldest = [lapse(reject(ask('invoice', OTHER))), lapse(reject(ask('other', large)))];
+    for (let count = 0; count < 40; count++) lapse(reject(ask('other', large), 'cat'));
+    const own = ask('invoice', large);
     expect(search(own)?.complete).toBe(false);
     expect(ticketsIn(own)).toEqual(expect.arrayContaining(oldest));
   });
@@ -244,7 +245,7 @@ describe('the upgrade from protocol 5', () => {
   });
 
   it('keeps a rejected ticket that the pass over older tickets has not reached', () => {
-    for (let count = 0; count < 520; count++) bench.revoke(ask(`old-${count}`, {}, 'other'), 'other');
+    for (let count = 0; count < 256; count++) bench.revoke(ask(`old-${count}`, {}, 'other'), 'other');
     const rejected = run(reject(ask()));
     bench.upgrade();
     expect(bench.put('agent', 'large', 'x'.repeat(7000)).error).toBe('STATE_FULL');
