@@ -2,6 +2,7 @@ import { describeRange, parseLogName } from '@concordat/audit-log';
 import type { PageAnswer } from '../model/answers';
 import { grouped } from '../model/format';
 import { logTrouble } from '../model/situation';
+import { Link } from './link';
 
 function intactText(log: PageAnswer['log']): string {
   if (log === null) return 'unknown: the memory logger does not respond';
@@ -55,6 +56,9 @@ export function AuditLog({ answer: { log, log_heads: heads, status } }: { readon
       <p class="hint">
         The audit log records threats and decisions. Changing an old entry would contradict the log head that{' '}
         {status?.total_nodes ?? 'the'} members have signed.
+      </p>
+      <p>
+        <Link to={{ view: 'log' }}>Search the log</Link>
       </p>
     </section>
   );

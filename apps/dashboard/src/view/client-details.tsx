@@ -98,6 +98,9 @@ function Scope({ client: { id, role, passkey }, namespaces }: ClientAnswer) {
         <Fact name="Tickets">
           <Link to={{ view: 'tickets', party: id }}>Waiting for its vote</Link>
         </Fact>
+        <Fact name="Audit log">
+          <Link to={{ view: 'log', person: id }}>Its tickets and changes of access</Link>
+        </Fact>
       </dl>
       {role === 'restricted' && (
         <p class="hint">The ticket policies and applications that name this client give it further rights.</p>
