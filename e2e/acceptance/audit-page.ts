@@ -1,4 +1,4 @@
-import { brokerAccess, connectBus } from '@concordat/nats';
+import { join } from 'node:path';
 import { provokeIsolation, whoApproved, whyIsolated } from '../browser/audit-questions';
 import { PageOpener, startBrowser } from '../browser/browser';
 import { openView, press } from '../browser/live-page';
@@ -11,19 +11,29 @@ const LIAR = 'node-3';
 export interface PageAccess {
   readonly token?: string;
   readonly genesisFile: string;
-  /** A directory with the key of node-3. If the broker uses TLS, it also has that member's nkey and authority. */
-  readonly identity: string;
+  readonly keyFile: string;
+  /** The broker's URL, followed by the files of node-3's nkey and authority if the broker requires them. */
   readonly broker: string;
 }
 
 /** Defines the step in which a person reads the audit log in a browser. It leaves node-3 isolated. */
 export function browseAuditLog({ member, terminal }: Deployment, accessOf: () => Promise<PageAccess>): void {
   it('shows in a browser who approved the payment, and why a member was isolated', async () => {
-    const { token, genesisFile, identity, broker } = await accessOf();
-    const folder = terminal.file(identity);
-    const files = broker.startsWith('tls:') ? { nkeyFile: `${folder}/nats.nk`, caFile: `${folder}/ca.pem` } : {};
-    const bus = await connectBus({ ...brokerAccess(files), url: broker, name: LIAR });
-    await provokeIsolation({ name: LIAR, genesisFile: terminal.file(genesisFile), folder, bus }, PAGE, token);
+    const { token, genesisFile, keyFile, broker } = await accessOf();
+    const curl = `curl -sf --noproxy '*' ${token === undefined ? '' : `-H 'authorization: Bearer ${token}'`}`;
+    await provokeIsolation({
+      name: LIAR,
+      genesisFile: terminal.file(genesisFile),
+      keyFile: terminal.file(keyFile),
+      get: async (path) => JSON.parse(await terminal.run(`${curl} '${PAGE}/api/v1/${path}'`)) as unknown,
+      publish: (messages) => {
+        terminal.write(
+          'lies.json',
+          messages.map(([subject, data]) => [subject, Buffer.from(data).toString('base64')]),
+        );
+        return terminal.run(`node '${join(__dirname, 'programs/publish.mjs')}' lies.json ${broker}`);
+      },
+    });
 
     await using browser = await startBrowser(['--no-proxy-server']);
     const opener = new PageOpener(browser);

@@ -62,7 +62,12 @@ acceptNewSwarm(compose, () => {
       'docker compose cp provision:/identities/node-3/. stolen',
     );
     const token = await terminal.run('cat token.txt');
-    return { token, genesisFile: 'stolen/genesis.json', identity: 'stolen', broker: 'tls://127.0.0.1:4222' };
+    return {
+      token,
+      genesisFile: 'stolen/genesis.json',
+      keyFile: 'stolen/key.json',
+      broker: 'tls://127.0.0.1:4222 stolen/nats.nk stolen/ca.pem',
+    };
   });
 });
 

@@ -8,7 +8,7 @@ const FOLDER = '.concordat/local';
 acceptNewSwarm(up, () =>
   browseAuditLog(up, async () => ({
     genesisFile: `${FOLDER}/genesis.json`,
-    identity: `${FOLDER}/node-3`,
+    keyFile: `${FOLDER}/node-3/key.json`,
     broker: await up.brokerAccess(),
   })),
 );

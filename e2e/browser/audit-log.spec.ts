@@ -185,8 +185,13 @@ describe('the audit log on the live page', () => {
   it('shows why a member was isolated, with evidence that the browser verifies', async () => {
     const name = 'node-3';
     const bus = await connectBus({ url: String(up.ready['nats_url']), name });
-    const stolen = { name, genesisFile: join(up.folder, 'genesis.json'), folder: join(up.folder, name), bus };
-    await provokeIsolation(stolen, up.urlOf('node-1'));
+    await provokeIsolation({
+      name,
+      genesisFile: join(up.folder, 'genesis.json'),
+      keyFile: join(up.folder, name, 'key.json'),
+      get: async (path) => (await fetch(`${up.urlOf('node-1')}/api/v1/${path}`)).json(),
+      publish: (messages) => Promise.resolve(messages.map(([subject, data]) => bus.publish(subject, data))),
+    }).finally(() => bus.close());
     const page = await open();
     await page.getByRole('link', { name: `Why? ${name}` }).waitFor();
     await auditScreens(page, 'overview-isolated');

@@ -1,8 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { fetchEpochChain, verifyEpochChain } from '@concordat/client/verify';
 import { readKeyFile, verifierPrimitives } from '@concordat/crypto';
-import { type NatsBus } from '@concordat/nats';
 import { genesisFromJson } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { type Locator, type Page } from 'playwright-core';
@@ -13,13 +11,14 @@ import { openView, press } from './live-page';
 
 const VALID = 'The proof is valid. Your browser verified';
 
-/** What a test needs to sign messages in a member's name. */
+/** What a test needs to send messages in a member's name. */
 export interface StolenIdentity {
   readonly name: string;
   readonly genesisFile: string;
-  /** The member's directory, which contains `key.json`. */
-  readonly folder: string;
-  readonly bus: NatsBus;
+  readonly keyFile: string;
+  /** Resolves with the JSON of a path below `/api/v1/` at an honest member. */
+  readonly get: (path: string) => Promise<unknown>;
+  readonly publish: (messages: readonly (readonly [subject: string, data: Uint8Array])[]) => Promise<unknown>;
 }
 
 interface Status {
@@ -28,22 +27,24 @@ interface Status {
   readonly node_statuses: readonly { readonly node_id: string; readonly isolated: boolean }[];
 }
 
-/** Signs contradictory votes with a member's key until the guards have isolated that member. Closes `bus`. */
-export async function provokeIsolation(stolen: StolenIdentity, url: string, token?: string): Promise<void> {
-  const { name, genesisFile, folder, bus } = stolen;
-  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const get = async (path: string): Promise<unknown> => (await fetch(`${url}/api/v1/${path}`, { headers })).json();
+/** Signs contradictory votes with a member's key until the guards have isolated that member. */
+export async function provokeIsolation({ name, genesisFile, keyFile, get, publish }: StolenIdentity): Promise<void> {
   const genesis = genesisFromJson(JSON.parse(readFileSync(genesisFile, 'utf8')));
   const primitives = verifierPrimitives('ed25519');
   const chain = await fetchEpochChain((after) => get(`cluster/epochs?after=${after}`), genesis, primitives);
   const verdict = verifyEpochChain(genesis, primitives, { chain });
   if (!verdict.holds) throw new Error(verdict.reason);
-  const liar = new Liar({ genesis }, name, readKeyFile(join(folder, 'key.json')), bus);
+  const signed: [string, Uint8Array][] = [];
+  const liar = new Liar({ genesis }, name, readKeyFile(keyFile), {
+    publish: (subject, data) => signed.push([subject, data]) > 0,
+    close: () => Promise.resolve(),
+  });
   await until(`the isolation of ${name}`, async () => {
     const status = (await get('cluster/status')) as Status;
     liar.equivocate(verdict.epochs.newest, status.executed_sequence + 4, 1, status.current_view);
+    await publish(signed.splice(0));
     return status.node_statuses.some((member) => member.node_id === name && member.isolated);
-  }).finally(() => liar.close());
+  });
 }
 
 /** Repeats the current search until the logger has the entry behind a link, and follows that link. */

@@ -36,7 +36,7 @@ export class Liar {
     private readonly swarm: Pick<Swarm, 'genesis'>,
     private readonly name: string,
     private readonly key: KeyPair,
-    private readonly bus: NatsBus,
+    private readonly bus: Pick<NatsBus, 'publish' | 'close'>,
   ) {}
 
   static async connect(swarm: Swarm, name: string, key: KeyPair): Promise<Liar> {
