@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AnswerOf } from '@concordat/api';
-import { type LogEntry, ticketNoteIn } from '@concordat/audit-log';
+import { isCovered, type LogEntry, ticketNoteIn } from '@concordat/audit-log';
 import { connect } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
 import { startNatsServer } from '@concordat/nats';
@@ -156,5 +156,27 @@ describe('after routine entries have exceeded the size limit of the audit log', 
     expect(copied.map((message) => message.json())).toEqual(
       important.filter(({ event }) => ticketNoteIn(event)?.about !== 'ticket'),
     );
+  });
+
+  it('a flipped bit in the archive is stated in an export, and an earlier export restores the entries', async () => {
+    const data = file('logger/data');
+    await logger.end('SIGTERM');
+    const tables = readdirSync(join(data, 'archive')).filter((name) => name.endsWith('.ldb'));
+    const [largest = ''] = tables
+      .map((name) => join(data, 'archive', name))
+      .sort((a, b) => statSync(b).size - statSync(a).size);
+    // The first block has the first entry.
+    const bytes = readFileSync(largest);
+    writeFileSync(largest, bytes.with(200, bytes[200]! ^ 1));
+    logger.start();
+    const { status, damaged_ranges: ranges = [] } = await settled();
+    expect([status, isCovered(ranges, important[0]!.index)]).toEqual(['damaged', true]);
+    expect(await log('export', file('damaged.json'))).toMatchObject({ exitCode: 0, body: { damaged_ranges: ranges } });
+    await logger.end('SIGTERM');
+    expect(await log('import', file('log.json'), '--data', data)).toMatchObject({ body: { damaged_ranges: [] } });
+    logger.start();
+    expect(await settled()).toMatchObject({ status: 'healthy', damaged_ranges: [] });
+    // Meanwhile, the logger may have fetched lost entries from the members again.
+    expect((await exportImportant()).slice(0, important.length)).toMatchObject(important);
   });
 });

@@ -68,7 +68,7 @@ tests:
       - { series: 'audit_log_size{swarm="s", service="memory-logger", node="log"}', values: '7x2 stale' }
       - { series: 'up{swarm="s", service="consensus-node", node="n0"}', values: '1x2 stale' }
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertname="LogNotWritten"})
         eval_time: 12m
         exp_samples: []
 

@@ -368,6 +368,8 @@ tests:
           values: '0x240',
         }
       - { series: 'audit_log_damaged{swarm="s", service="memory-logger", node="memory-logger"}', values: '0x240' }
+      - { series: 'audit_log_size{swarm="s", service="memory-logger", node="memory-logger"}', values: '0+9x240' }
+      - { series: 'audit_log_stopped{swarm="s", service="memory-logger", node="memory-logger"}', values: '0x240' }
       - {
           series: 'audit_log_dropped_early_total{swarm="s", service="memory-logger", node="memory-logger", class="routine"}',
           values: '0x240',

@@ -94,7 +94,12 @@ export const AUDIT_LOG = [
     section: '12',
     rule: 'After a power loss, only entries that were not yet durable may be missing.',
     patches: [patch('storage/audit-log/load-segments', 'Math.max(durable, synced)', 'Math.max(durable, 0 * synced)')],
-    killers: [test('storage/audit-log/damaged-files', 'does not open after a zeroed block in the newest file')],
+    killers: [
+      test(
+        'storage/audit-log/damaged-files',
+        'does not open after a zeroed block in the newest file, until an import ends it there',
+      ),
+    ],
   },
   {
     name: 'drops-what-nobody-witnessed',
@@ -129,7 +134,12 @@ export const AUDIT_LOG = [
     section: '12',
     rule: 'A damaged range outlasts the pruning of its file.',
     patches: [patch('storage/audit-log/audit-log-files', 'await this.damage.beforePruning();', '')],
-    killers: [test('storage/audit-log/damaged-files', 'a damaged range outlasts its pruned file')],
+    killers: [
+      test(
+        'storage/audit-log/damaged-files',
+        'a damaged range outlasts its pruned file, of which a copy is kept, until it is accepted and has expired',
+      ),
+    ],
   },
   {
     name: 'early-head-forgotten',

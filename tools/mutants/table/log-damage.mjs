@@ -13,35 +13,50 @@ export const LOG_DAMAGE = [
     section: '12',
     rule: 'A read compares each entry with its hash.',
     patches: [patch('storage/audit-log/log-segment', 'if (!this.isLeaf(index, text)) {', 'if (text.length < 0) {')],
-    killers: [test('storage/audit-log/damaged-files', 'a read finds an altered entry')],
+    killers: [test('storage/audit-log/damaged-files', 'a read finds an altered entry by itself, and stops before it')],
   },
   {
     name: 'stored-hash-unverified',
     section: '12',
     rule: 'A stored leaf hash is used only with a valid MAC.',
     patches: [patch('storage/audit-log/leaf-file', 'record.equals(this.recordOf(index, leaf))', 'record.length > 0')],
-    killers: [test('storage/audit-log/damaged-files', 'a hash without a valid MAC')],
+    killers: [test('storage/audit-log/damaged-files', 'a hash without a valid MAC is not used for a damaged entry')],
   },
   {
     name: 'written-to-deleted-file',
     section: '12',
     rule: 'The logger appends only to the file that it has written.',
     patches: [patch('storage/audit-log/entry-files', 'file?.size() === last.bytes', 'file !== undefined')],
-    killers: [test('storage/audit-log/damaged-files', 'entries are not lost if they are written after')],
+    killers: [
+      test(
+        'storage/audit-log/damaged-files',
+        'entries are not lost if they are written after the newest file was emptied',
+      ),
+    ],
   },
   {
     name: 'archived-entry-unverified',
     section: '12',
     rule: "A read verifies each archived entry's proof.",
     patches: [patch('storage/audit-log/log-archive', ' && isProvenBy(hash, receipts, kept)', '')],
-    killers: [test('storage/audit-log/damaged-archive', 'by an altered entry')],
+    killers: [
+      test(
+        'storage/audit-log/damaged-archive',
+        'the log states what it has lost by an altered entry, and an export restores that',
+      ),
+    ],
   },
   {
     name: 'archived-entry-deleted-silently',
     section: '12',
     rule: 'A start compares the archive with its inventory.',
     patches: [patch('storage/audit-log/open-archive', ' && indexes.every((index) => listed.has(index))', '')],
-    killers: [test('storage/audit-log/damaged-archive', 'deleted with its summary')],
+    killers: [
+      test(
+        'storage/audit-log/damaged-archive',
+        'the log states what it has lost by an entry that was deleted with its summary, and an export restores that',
+      ),
+    ],
   },
   {
     name: 'placeholder-anywhere',

@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ticketNoteIn } from '@concordat/audit-log';
 import { DAY_MS } from '@concordat/protocol';
 import { noteDamage } from '../log/damage-notes';
 import { FIRST_DAY, TicketLog, verified } from '../testing/ticket-log';
@@ -19,6 +20,11 @@ afterEach(() => log.remove());
 it('a list has the other tickets, and states damage that its own search has found', async () => {
   const { tickets, damaged_ranges: ranges } = verified(await log.list());
   expect([tickets.map(({ ticket }) => ticket?.key), ranges]).toEqual([['a', 'c'], [RANGE]]);
+});
+
+it('a list names a ticket once if the log has its last change twice', async () => {
+  await log.record(ticketNoteIn((await log.api().prove({ index: 2 })).entry.event)!);
+  expect(await log.keys()).toEqual(['a', 'c']);
 });
 
 it('a list from which the damaged range was removed is invalid', async () => {

@@ -208,15 +208,18 @@ export class LogArchive {
     const stored = await this.latch.runLater(this.level.location, 'index', () => this.level.getMany(keys));
     // A concurrent pruning may have added or deleted receipts.
     const receipts = known === this.known ? known : [...known, ...this.known];
-    return indexes.flatMap((index, at) => {
+    const damaged: CatalogItem[] = [];
+    const entries = indexes.flatMap((index, at) => {
       const kept = provenEntryIn(this.hash, receipts, stored[at]);
       if (kept?.index === index) return [kept];
       // An entry that has expired during the read is no longer in the catalog.
       const listed = this.catalog.find(() => true, { from: index, before: index + 1 }, 1);
-      if (listed.length > 0) this.catalog.delete(listed);
+      damaged.push(...listed);
       if (listed.length > 0 || isLoading) this.lost.push(index);
       return [];
     });
+    if (damaged.length > 0) this.catalog.delete(damaged);
+    return entries;
   }
 
   /** Yields the stored entries from index `from` on, without the catalog and unverified. */

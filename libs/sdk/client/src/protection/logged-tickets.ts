@@ -52,7 +52,8 @@ export class LoggedTickets {
   private readonly gaps: LogEntry[] = [];
   private readonly open = new Map<number, ListedTicket>();
   private readonly earlier: ListedTicket[] = [];
-  private readonly finishedIds = new Set<number>();
+  /** The revision of each listed ticket that has finished, by its id. */
+  private readonly finished = new Map<number, number>();
   private parts: string[] = [];
   private count = 0;
   private unsigned = 0;
@@ -76,9 +77,10 @@ export class LoggedTickets {
     if (logged === undefined && isSelected(entry, query)) this.gaps.push(entry);
     const role = logged && listedAs(logged, query);
     if (logged === undefined || role === undefined) return undefined;
-    // The logger recovers a ticket whose entry is damaged from the members, and an import may then restore that entry.
-    if (logged.note.recovered === true && this.finishedIds.has(logged.note.id)) return undefined;
-    if (role !== 'open') this.finishedIds.add(logged.note.id);
+    // The logger may log a ticket again whose entry is damaged, and an import may then restore that entry.
+    const { id, revision, recovered } = logged.note;
+    if (this.finished.get(id) === revision || (recovered === true && this.finished.has(id))) return undefined;
+    if (role !== 'open') this.finished.set(id, revision);
     const isSigned = this.hasSignatures(entry.index, logged);
     const listed = { ...logged, entry, isSigned, arguments: this.argumentsOf(logged, parts) };
     if (role === 'open') this.open.set(logged.note.id, listed);
