@@ -170,6 +170,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
     await agent.tickets.revoke(first.id);
     const id = await show({ ...wire, again: first.id });
     await alice.sees('This action was rejected before', 'acme/ann rejected the same action', 'account. <b>Approve</b>');
+    await alice.sees('Rejected it before');
     await alice.audit('rejected-before');
     await alice.page.getByRole('link', { name: `Ticket ${first.id}, rejected` }).tap();
     await alice.sees('This request does not need your vote');

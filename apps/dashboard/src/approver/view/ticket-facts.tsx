@@ -132,7 +132,9 @@ export function Action({ ticket, json }: Review) {
   );
 }
 
-export function Votes({ ticket, policy, names, approver }: Review) {
+export function Votes({ ticket, policy, names, approver, equal }: Review) {
+  const hasRejected = (id: string): boolean =>
+    equal.rejections.votes.some(({ voter, action }) => voter === id && action === 'same');
   const approvers = policy?.approvers ?? [];
   const isWeighted = approvers.some(({ weight = 1 }) => weight !== 1);
   const row = (id: string, tone: string, text: string, reason = '') => {
@@ -157,7 +159,9 @@ export function Votes({ ticket, policy, names, approver }: Review) {
         {ticket.votes.map(({ voter, approve, reason }) =>
           row(voter, approve ? 'good' : 'bad', approve ? 'Approved' : 'Rejected', reason),
         )}
-        {ticket.waiting_for.map((id) => row(id, 'plain', 'No vote yet'))}
+        {ticket.waiting_for.map((id) =>
+          hasRejected(id) ? row(id, 'bad', 'Rejected it before') : row(id, 'plain', 'No vote yet'),
+        )}
         {ticket.votes.length + ticket.waiting_for.length === 0 && <li class="note">Nobody voted.</li>}
       </ul>
     </section>
