@@ -12,7 +12,11 @@ const SUBJECTS: Readonly<Record<EarlierRejection['action'], string>> = {
   unknown: 'an action with the same reference',
 };
 
-function Item({ rejection, names, approver }: { readonly rejection: EarlierRejection } & Review) {
+function Item({
+  rejection,
+  names,
+  approver,
+}: { readonly rejection: EarlierRejection } & Pick<Review, 'names' | 'approver'>) {
   const { ticket, action, voter, name, reason, asked_at: askedAt, at: rejectedAt } = rejection;
   return (
     <li>
@@ -40,7 +44,12 @@ export function EarlierRejections(review: Review) {
           <h2 id="rejections">{isSame ? 'This action was rejected before' : 'A related request was rejected'}</h2>
           <ul class="stack">
             {votes.map((rejection) => (
-              <Item key={`${rejection.ticket} ${rejection.voter}`} {...review} rejection={rejection} />
+              <Item
+                key={`${rejection.ticket} ${rejection.voter}`}
+                rejection={rejection}
+                names={review.names}
+                approver={review.approver}
+              />
             ))}
           </ul>
           {omitted > 0 && <p>And {omitted} more.</p>}
