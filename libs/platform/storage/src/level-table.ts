@@ -58,7 +58,10 @@ function pairsIn(table: Uint8Array, start: number, trailer: number): (readonly [
 /** Returns the offsets of the blocks according to the table's index, or none if the index is damaged. */
 function blockStarts(table: Uint8Array): number[] {
   const footer = new VariableReader(table.subarray(-FOOTER_BYTES));
-  const [, , start = 0] = [footer.number(), footer.number(), footer.number()];
+  // The footer begins with the offset and the length of another block.
+  footer.number();
+  footer.number();
+  const start = footer.number();
   const trailer = findTrailer(table, start, table.length);
   const index = trailer === undefined ? undefined : unlessThrown(() => pairsIn(table, start, trailer));
   return (index ?? []).map(([, handle]) => new VariableReader(handle).number());
