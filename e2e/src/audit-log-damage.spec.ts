@@ -153,10 +153,11 @@ it('a frozen logger is reported until it runs again', async () => {
   await expectHealthy();
 });
 
-it.each<[string, number, () => Promise<unknown>]>([
+it.each<[string, number, string, () => Promise<unknown>]>([
   [
     'replaced by an old copy',
     1,
+    'entry',
     async () => {
       await whileStopped(() => cpSync(data(), file('copy'), { recursive: true }));
       await pay('after-the-copy');
@@ -169,6 +170,7 @@ it.each<[string, number, () => Promise<unknown>]>([
   [
     'deleted while it runs',
     2,
+    'the directory has no entries, and the log has since continued as logger_restored_1',
     async () => {
       rmSync(data(), { recursive: true });
       await until('the logger exits', () => logger.unexpectedExits.splice(0).length > 0);
@@ -176,19 +178,29 @@ it.each<[string, number, () => Promise<unknown>]>([
       await whileStopped(() => undefined);
     },
   ],
-])('a logger whose data was %s is reported, and continues with a gap without an export', async (_, restores, lose) => {
-  await lose();
-  await expectProblems(/^log_not_written: .* does not log: the members witnessed a different log.*audit log import/);
-  expect([(await logger.get('/health')).status, await gauges()]).toEqual([
-    503,
-    ['audit_log_damaged 1', 'audit_log_stopped 1'],
-  ]);
-  expect(await online('tickets')).toMatchObject({ exitCode: 1, body: { error: { code: 'LOG_DAMAGED' } } });
-  await whileStopped(async () => {
-    expect(await offline('import', '--without-export', '--data', data())).toMatchObject({ exitCode: 0 });
-  });
-  await pay(`after-restore-${restores}`);
-  await expectHealthy();
-  expect(await online('verify')).toMatchObject({ exitCode: 0, body: { log: `logger_restored_${restores}`, restores } });
-  expect(keysIn(await online('tickets'))).toContain('after-the-copy');
-});
+])(
+  'a logger whose data was %s is reported, and continues with a gap without an export',
+  async (_, restores, reason, lose) => {
+    await lose();
+    await expectProblems(
+      new RegExp(
+        `^log_not_written: .* does not log: the members witnessed a different log.*${reason}.*audit log import`,
+      ),
+    );
+    expect([(await logger.get('/health')).status, await gauges()]).toEqual([
+      503,
+      ['audit_log_damaged 1', 'audit_log_stopped 1'],
+    ]);
+    expect(await online('tickets')).toMatchObject({ exitCode: 1, body: { error: { code: 'LOG_DAMAGED' } } });
+    await whileStopped(async () => {
+      expect(await offline('import', '--without-export', '--data', data())).toMatchObject({ exitCode: 0 });
+    });
+    await pay(`after-restore-${restores}`);
+    await expectHealthy();
+    expect(await online('verify')).toMatchObject({
+      exitCode: 0,
+      body: { log: `logger_restored_${restores}`, restores },
+    });
+    expect(keysIn(await online('tickets'))).toContain('after-the-copy');
+  },
+);

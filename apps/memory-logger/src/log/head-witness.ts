@@ -74,8 +74,11 @@ export class HeadWitness {
       throw new Error(`${heads.length} members returned this log's witnessed head, but no ${f + 1} of them agree`);
     if (agreed.length >= this.heads.length) this.heads = agreed;
     const successor = this.heads[restores.count + 1];
-    if (successor !== undefined)
-      return { index: log.chain.size, reason: `another copy was restored as ${successor.log}` };
+    if (successor !== undefined) {
+      const { size } = log.chain;
+      const found = size === 0 ? 'the directory has no entries' : 'the directory has an older copy';
+      return { index: size, reason: `${found}, and the log has since continued as ${successor.log}` };
+    }
     return this.last && validateAgainstHeads(log.chain, [this.last]);
   }
 

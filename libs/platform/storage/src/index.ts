@@ -1,6 +1,14 @@
 export { AuditLogFiles } from './audit-log/audit-log-files';
 export { RECENT_RECEIPTS } from './audit-log/log-archive';
-export { endImport, hasLogFiles, isImported, OtherLog, restoreAuditLog, type Restored } from './audit-log/restore';
+export {
+  endImport,
+  hasLogFiles,
+  isImported,
+  isLogFolder,
+  OtherLog,
+  restoreAuditLog,
+  type Restored,
+} from './audit-log/restore';
 export { type StoredEntry } from './audit-log/log-index';
 export { readLogKey } from './audit-log/log-key';
 export { LogDamage } from './audit-log/log-segment';

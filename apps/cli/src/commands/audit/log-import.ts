@@ -5,6 +5,7 @@ import { nativeHash } from '@concordat/crypto';
 import {
   FolderInUse,
   hasLogFiles,
+  isLogFolder,
   LogDamage,
   OtherLog,
   readLogKey,
@@ -60,7 +61,7 @@ function targetOf({ data: folder, logKey }: ImportOptions): Parameters<typeof re
   const keyFile = logKey ?? join(folder, 'log-key');
   if (!existsSync(keyFile) && hasLogFiles(folder))
     throw usageError(
-      `${folder} has a log, but its key ${keyFile} is missing: pass the logger's LOG_KEY_FILE with --log-key. If the key is lost, move the directory away.`,
+      `${folder} has a log, but its key ${keyFile} is missing: pass the logger's LOG_KEY_FILE with --log-key. If the key is lost, move the files entries-*.log away.`,
     );
   return { folder, hash: nativeHash, readKey: () => readLogKey(keyFile) };
 }
@@ -78,8 +79,8 @@ async function restore({ header, items }: OpenLog, options: ImportOptions, sessi
 }
 
 async function acceptLoss(options: ImportOptions, session: Session): Promise<ExitCode> {
-  if (!existsSync(options.data))
-    throw usageError(`${options.data} does not exist: check --data, or start the logger once if it was deleted.`);
+  if (!isLogFolder(options.data))
+    throw usageError(`${options.data} has no log: check --data, or start the logger once if its data was deleted.`);
   const restored = await restoreAuditLog(targetOf(options));
   return report(
     { size: restored.size },

@@ -1,4 +1,13 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import timers from 'node:timers/promises';
@@ -188,6 +197,27 @@ describe('`concordat audit log import`', () => {
     await expectRestored();
     logger.append(1);
     await exported();
+    await expectRestored();
+  });
+
+  it('accepts no loss in a directory that has no log', async () => {
+    mkdirSync(file('data'));
+    const { exitCode, err } = await log('import', '--without-export', '--data', file('data'));
+    expect([exitCode, err, readdirSync(file('data'))]).toEqual([2, expect.stringContaining('has no log'), []]);
+  });
+
+  it('changes no entry if the key is wrong, and continues once a damaged key is moved away', async () => {
+    await exported();
+    await expectRestored();
+    const entries = file('data/entries-3.log');
+    const before = readFileSync(entries);
+    writeFileSync(file('data/log-key'), 'a'.repeat(64));
+    for (const source of [file(), '--without-export']) {
+      const { exitCode, err } = await log('import', source, '--data', file('data'));
+      expect([exitCode, err]).toEqual([1, expect.stringContaining('the key is not that of the log')]);
+    }
+    expect(readFileSync(entries)).toEqual(before);
+    for (const path of [entries, file('data/log-key')]) rmSync(path);
     await expectRestored();
   });
 

@@ -1,8 +1,8 @@
 import type { LogChain } from '@concordat/audit-log';
 import { listSegments, segmentName } from '../segment-names';
-import { LEAVES } from './leaf-file';
+import { LeafFile, LEAVES } from './leaf-file';
 import type { LogFolder } from './log-folder';
-import { beginsWithAlteredLine, type FoundLine } from './log-line';
+import { beginsWithAlteredLine, type FoundLine, validLines } from './log-line';
 import { ENTRIES, linesOf, LogDamage, LogSegment } from './log-segment';
 
 /** Returns the index of each file's first entry, in ascending order. A file is listed even if only its hashes remain. */
@@ -37,6 +37,18 @@ export async function loadSegments(folder: LogFolder, chain: LogChain, mayCut: b
     return remaining;
   }
   return all;
+}
+
+/** Resolves with true if the files have whole lines, but the key authenticates none of them, and no hash either. */
+export async function hasOtherKey(folder: LogFolder): Promise<boolean> {
+  let hasLines = false;
+  for (const first of listFiles(folder)) {
+    const bytes = await folder.read(pathOf(folder, ENTRIES, first));
+    const hashes = await new LeafFile(folder, first).read();
+    if (hashes.end > first || validLines(folder.key, bytes).next().done !== true) return false;
+    hasLines ||= beginsWithAlteredLine(folder.key, bytes);
+  }
+  return hasLines;
 }
 
 /** Deletes all log files, and keeps copies of their entries. Rejects with a StorageFailure. */

@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { type DamagedRange, isProvenBy, placeholderIn } from '@concordat/audit-log';
 import { fromHex, equalBytes, leafHash, utf8Bytes, toHex } from '@concordat/protocol';
 import { nodeFileSystem } from '../node-file-system';
 import { listSegments } from '../segment-names';
 import { AuditLogFiles, type AuditLogOptions } from './audit-log-files';
 import { inventoryPath } from './inventory';
-import { setFilesAside } from './load-segments';
+import { hasOtherKey, setFilesAside } from './load-segments';
+import { ARCHIVE } from './log-archive';
 import { LogFolder } from './log-folder';
 import { ENTRIES, LogDamage } from './log-segment';
 import { setArchiveAside } from './open-archive';
@@ -16,7 +18,7 @@ interface RestoreOptions extends Pick<AuditLogOptions, 'folder' | 'hash'> {
   readonly readKey: () => Uint8Array;
 }
 
-/** The directory already contains a log that is not a prefix of the log being restored. */
+/** The directory already contains a log that is not a prefix of the log being restored, or that has another key. */
 export class OtherLog extends Error {
   override readonly name = 'OtherLog';
 }
@@ -34,6 +36,9 @@ export const endImport = (files: AuditLogFiles): Promise<void> => files.setBookm
 /** Returns true if a directory has files with entries. */
 export const hasLogFiles = (folder: string): boolean =>
   existsSync(folder) && listSegments(nodeFileSystem, folder, ENTRIES).length > 0;
+
+/** Returns true if a directory has any part of a log. A logger creates the archive when it first starts. */
+export const isLogFolder = (folder: string): boolean => hasLogFiles(folder) || existsSync(join(folder, ARCHIVE));
 
 /** The result of an import. */
 export interface Restored {
@@ -96,6 +101,11 @@ async function openForImport(
       if (error instanceof LogDamage) return error;
       throw error;
     });
+  // With the wrong key, every intact entry would count as lost.
+  if (await hasOtherKey(folder))
+    throw new OtherLog(
+      `the key is not that of the log in ${folder.path}: pass the logger's LOG_KEY_FILE. If that key is damaged, move it and the files entries-*.log away`,
+    );
   const intact = await tryOpen(false);
   const cut = intact instanceof LogDamage ? intact.message : undefined;
   const own = intact instanceof LogDamage ? await tryOpen(true) : intact;
