@@ -13,7 +13,21 @@ export async function pauseOrResume(
 ): Promise<ExitCode> {
   check({ op: 'get_app', app: name });
   const { timeoutMs } = options;
-  const app = await withWrite(options, session, ({ apps }) => apps[action](name, { timeoutMs }), 'operator');
-  session.output.result(app, () => `${action === 'pause' ? 'Paused' : 'Resumed'} ${name}.${statusNote(app)}`);
+  const { before, app } = await withWrite(
+    options,
+    session,
+    async ({ apps }) => ({
+      // A draft for --out records a single request.
+      before: options.out === undefined ? await apps.get(name, { timeoutMs }) : undefined,
+      app: await apps[action](name, { timeoutMs }),
+    }),
+    'operator',
+  );
+  const isPause = action === 'pause';
+  const isRepeated = before?.status === app.status && (app.status === 'paused') === isPause;
+  const text = isRepeated
+    ? `Nothing changed: ${name} was ${isPause ? 'already' : 'not'} paused.`
+    : `${isPause ? 'Paused' : 'Resumed'} ${name}.`;
+  session.output.result(app, () => `${text}${statusNote(app)}`);
   return EXIT.done;
 }

@@ -222,6 +222,15 @@ describe('in protocol 4', () => {
   });
 });
 
+it('a repeated pause or resumption says that nothing changed', async () => {
+  useProtocol(5);
+  await deploy('--callers', 'anybody');
+  expect((await run('app pause a')).out).toContain('Paused a.');
+  expect((await run('app pause a')).out).toContain('Nothing changed: a was already paused.');
+  expect((await run('app resume a')).out).toContain('Resumed a.');
+  expect((await run('app resume a')).out).toContain('Nothing changed: a was not paused.');
+});
+
 it('an upgrade keeps a pause, and the term that allows it', async () => {
   useProtocol(5);
   await deploy('--callers', 'anybody', '--lone-pause');
