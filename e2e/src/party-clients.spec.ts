@@ -268,6 +268,7 @@ describe('the clients of a swarm that `concordat up` runs', () => {
     await local.run('concordat party grant node-1/planner', use('planner'));
     await expect(local.run('concordat party revoke planner')).rejects.toThrow('is not a client of node-0');
     const revoked = await local.run('concordat party revoke node-1/planner');
+    expect(await local.run('concordat party revoke node-1/planner')).toContain('Nothing changed');
     expect(await local.run(`cd / && ${/`(.+)`/.exec(revoked)?.[1] ?? ''}`)).toContain('Freed node-1/planner');
     await expect(local.run(use('planner'))).rejects.toThrow('revoked');
   });

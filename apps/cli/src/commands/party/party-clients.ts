@@ -217,7 +217,9 @@ async function revoke(client: NamedClient, _options: ClientOptions, output: Outp
   const result = await revokeClient(sponsor, name);
   for (const warning of await warningsAfter(sponsor, result)) output.warning(warning);
   const lines = [
-    `Revoked ${fullName}${result.deferred === undefined ? '' : ', so far only locally'}.`,
+    result.changed === false
+      ? `Nothing changed: ${fullName} was already revoked.`
+      : `Revoked ${fullName}${result.deferred === undefined ? '' : ', so far only locally'}.`,
     ...(result.id === undefined
       ? []
       : [

@@ -75,14 +75,30 @@ export async function revokeLocally({ store, folder, swarm }: Sponsor, name: str
   return known?.id ?? id;
 }
 
-/** Ends a client's access, first at the party's own services and then in the swarm. It can be repeated. */
-export async function revokeClient(sponsor: Sponsor, name: string): Promise<ClientResult> {
+/** Returns true if both this directory and the party's own member already reject a client. */
+async function isRevokedAtParty({ store, swarm }: Sponsor, name: string): Promise<boolean> {
+  if (store === undefined) return true;
+  const record = store.record(name);
+  if (record !== undefined && record.revoked !== true) return false;
+  const named = (await swarm.ownView()).filter((client) => client.name === name);
+  return named.length > 0 && named.every(({ state }) => state !== 'admitted');
+}
+
+/**
+ * Ends a client's access, first at the party's own services and then in the swarm. It can be repeated. `changed` is
+ * false if the access had already ended everywhere, and absent otherwise.
+ */
+export async function revokeClient(
+  sponsor: Sponsor,
+  name: string,
+): Promise<ClientResult & { readonly changed?: false }> {
   const { store, folder, genesis } = sponsor;
   if (isAdmin(folder, checkName(name)))
     throw usageError(
       `${name} is the party's own client: run \`concordat client replace-key ${name}\`. To revoke its key at once, delete admin/key.json and run \`concordat party renew\`.`,
     );
   const hadCredentials = hasCredentials(folder, name);
+  const wasRevoked = !hadCredentials && (await isRevokedAtParty(sponsor, name));
   const id = await revokeLocally(sponsor, name);
   if (id === undefined && hadCredentials) return { id };
   let client: AdmittedClient | null;
@@ -101,7 +117,7 @@ export async function revokeClient(sponsor: Sponsor, name: string): Promise<Clie
   if (id !== undefined) store?.discard(id, 'admit_client');
   // The swarm has refused the admission, so it would refuse the revocation too.
   if (id !== undefined && client === null) store?.discard(id, 'revoke_client');
-  return { id: client?.id ?? id };
+  return { id: client?.id ?? id, ...(wasRevoked && client?.state !== 'admitted' && { changed: false }) };
 }
 
 /** Changes a client's role, quota or expiry, which needs a quorum. A client that gets a limit loses its token and nkey. */

@@ -182,6 +182,18 @@ describe('a party that manages its clients', () => {
     expect(contextOf('payer')).toHaveProperty('tokenFile');
   });
 
+  it('reports that nothing changed only if the directory and the swarm had both revoked the client', async () => {
+    const { id } = await grant('payer');
+    const revoked: AdmittedClient = { ...executed('payer'), state: 'revoked' };
+    for (const call of [clients.admit, clients.revoke, clients.get]) call.mockResolvedValue(revoked);
+    view = [revoked];
+    expect(await revokeClient(sponsor(), 'payer')).toEqual({ id });
+    expect(await revokeClient(sponsor(), 'payer')).toEqual({ id, changed: false });
+    // The revocation was still waiting for a quorum.
+    view = [executed('payer')];
+    expect(await revokeClient(sponsor(), 'payer')).toEqual({ id });
+  });
+
   it('revokes a token that its settings do not list', async () => {
     grantCredentials(folder, 'payer', undefined, new ClientDirectory(at('payer')));
     folder.save({ ...folder.settings, clients: {} });
