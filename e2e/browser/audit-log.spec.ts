@@ -173,6 +173,7 @@ describe('the audit log on the live page', () => {
 
   it.each([
     ['?view=log&entry=99999999', 'the log has only'],
+    ['?view=log&member=node3', 'the closest name is "node-3". Try again'],
     ['?view=log&entry=x', 'its index must be a whole number'],
     ['?view=log&since=2027-02-30', 'since must be a day'],
     ['?view=finished&logger=nobody', 'the memory logger nobody does not respond'],

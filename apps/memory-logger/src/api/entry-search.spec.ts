@@ -3,7 +3,7 @@ import { type LogEvent, type LogQuery } from '@concordat/audit-log';
 import { DAY_MS } from '@concordat/protocol';
 import { idOf } from '@concordat/shared-state/testing';
 import { ClassicLevel } from 'classic-level';
-import { FIRST_DAY, TicketLog } from '../testing/ticket-log';
+import { FIRST_DAY, IDENTITY, TicketLog } from '../testing/ticket-log';
 import { countGaps, searchEntries } from './entry-search';
 
 const PROOF = 'ab'.repeat(32);
@@ -165,6 +165,38 @@ it('a search by key finds an unsure ticket, but not as a finished one', async ()
   await log.finish({ key: 'invoice-1', state: 'unsure' });
   expect(await indexes({ kind: 'ticket', key: 'invoice-1', person: 'ann' })).toEqual([0]);
   expect(await indexes({ kind: 'finished', key: 'invoice-1' })).toEqual([]);
+});
+
+it.each([
+  [{ member: 'n-3' }, 'the member "n-3" matches nobody in the audit log or at the members: the closest name is "n3".'],
+  [{ member: 'somebody' }, 'pass the node id of a member or guard'],
+  [
+    { member: 'n3', person: 'Bob' },
+    'the person "Bob" matches nobody in the audit log or at the members: the closest name is "n0/bob".',
+  ],
+])('a search for %j is an error', async (terms, message) => {
+  await appendOneOfEach();
+  await expect(log.api().search({ kind: 'events', limit: 9, ...terms })).rejects.toMatchObject({
+    code: 'UNKNOWN_NAME',
+    message: expect.stringContaining(message) as unknown,
+  });
+});
+
+it.each([
+  { member: 'n1' },
+  { member: 'logger' },
+  { member: 'monitor' },
+  { person: 'ann-2' },
+  { person: 'omar' },
+  { person: idOf('new') },
+])('a search for %j, who is known but has no matching entry, is empty', async (terms) => {
+  await appendOneOfEach();
+  expect(await log.api().search({ kind: 'finished', limit: 9, ...terms })).toMatchObject({ entries: [] });
+});
+
+it('the logger of a local swarm knows the other guards, although no table has them', async () => {
+  const api = log.api({ identity: { ...IDENTITY, nodeId: 'memory-logger' } });
+  expect(await api.search({ kind: 'all', limit: 9, member: 'validator' })).toMatchObject({ entries: [] });
 });
 
 it('a search counts the gaps that may affect its period', async () => {

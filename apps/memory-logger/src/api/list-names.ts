@@ -2,14 +2,20 @@ import { ApiError } from '@concordat/api';
 import {
   LISTED_NAMES_MAX,
   type LogEntry,
+  type LogQuery,
   matchesQuery,
   namesIn,
   namesInQuery,
+  type NamingQuery,
+  similarNames,
   summaryFilter,
   type TicketQuery,
+  type UnknownName,
   unknownNameIn,
   unknownNameText,
 } from '@concordat/audit-log';
+import { GUARD_ROLES } from '@concordat/guards';
+import { type Epochs } from '@concordat/protocol';
 import { type AuditLogFiles } from '@concordat/storage';
 
 /** Resolves with the names of the members' clients and operators. */
@@ -25,23 +31,40 @@ async function knownNames(files: AuditLogFiles, membersNames: MembersNames): Pro
   return names;
 }
 
-const isInLog = (files: AuditLogFiles, person: string): Promise<boolean> =>
+const isInLog = (files: AuditLogFiles, term: Pick<LogQuery, 'member' | 'person'>): Promise<boolean> =>
   files.index.withoutPruning(async () => {
-    const query = { kind: 'all', person } as const;
+    const query = { kind: 'all', ...term } as const;
     for await (const { entry } of files.index.select(summaryFilter(query)))
       if (matchesQuery(JSON.parse(entry) as LogEntry, query)) return true;
     return false;
   });
 
+const unknownNameError = (unknown: UnknownName): ApiError =>
+  new ApiError(404, 'UNKNOWN_NAME', `${unknownNameText(unknown, 'in the audit log or at the members')}.`, {
+    ...unknown,
+  });
+
+/** Rejects with an ApiError if neither the log nor any epoch's table has a node id. `own` is the logger's. */
+export async function checkMember(
+  files: AuditLogFiles,
+  name: string,
+  own: string,
+  epochs: Epochs | undefined,
+): Promise<void> {
+  const nodes = (epochs?.all ?? []).flatMap(({ table }) => [...table.members, ...(table.guards ?? [])]);
+  // No table has the guards of `concordat up`, which are named after their roles.
+  const local = own === 'memory-logger' ? [...GUARD_ROLES, 'validator'] : [];
+  const known = new Set([own, ...local, ...nodes.map(({ nodeId }) => nodeId)]);
+  if (known.has(name) || (await isInLog(files, { member: name }))) return;
+  throw unknownNameError({ field: 'member', name, similar: similarNames(name, [...known]) });
+}
+
 /** Rejects with an ApiError if neither the log nor the members know a name in the query. */
-export async function checkNames(files: AuditLogFiles, query: TicketQuery, membersNames: MembersNames): Promise<void> {
+export async function checkNames(files: AuditLogFiles, query: NamingQuery, membersNames: MembersNames): Promise<void> {
   for (const { field, name } of namesInQuery(query)) {
-    if (await isInLog(files, name)) continue;
+    if (await isInLog(files, { person: name })) continue;
     const unknown = unknownNameIn({ [field]: name }, await knownNames(files, membersNames));
-    if (unknown !== undefined)
-      throw new ApiError(404, 'UNKNOWN_NAME', `${unknownNameText(unknown, 'in the audit log or at the members')}.`, {
-        ...unknown,
-      });
+    if (unknown !== undefined) throw unknownNameError(unknown);
   }
 }
 

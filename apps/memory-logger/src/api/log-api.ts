@@ -21,7 +21,7 @@ import { type RetentionBounds } from '../log/retention-bounds';
 import { upgradeTime } from '../log/upgrade-time';
 import { credentialsOf } from './credentials';
 import { countGaps, searchEntries } from './entry-search';
-import { checkNames, namesForList } from './list-names';
+import { checkMember, checkNames, namesForList } from './list-names';
 import { listTimes } from './list-times';
 import { readPage } from './read-page';
 import { searchTickets } from './ticket-search';
@@ -136,6 +136,11 @@ export class LogApi {
   /** Returns the newest entries that match a query, from the files and the archive. */
   async search({ before, limit, ...query }: InputOf<'search_log'>): Promise<AnswerOf<'search_log'>> {
     const found = await searchEntries(this.files, query, { before, limit, bytesMax: PAGE_BYTES_MAX });
+    if (found.entries.length === 0) {
+      const { identity, epochs } = this.logger;
+      if (query.member !== undefined) await checkMember(this.files, query.member, identity.nodeId, epochs);
+      await checkNames(this.files, query, this.membersNames);
+    }
     return {
       log: this.logger.logName,
       ...found,
@@ -177,15 +182,14 @@ export class LogApi {
     const query = terms as TicketQuery;
     this.checkWitnessed();
     const isFirst = from === 0;
-    const membersNames = async (): Promise<readonly string[]> => (await this.logger.membersNames?.()) ?? [];
     const [coverage, names] = await Promise.all([
       isFirst && withOpen && requestedSize === undefined ? this.logger.coverage?.catchUp() : undefined,
-      isFirst && withNames ? namesForList(files, query, membersNames) : undefined,
+      isFirst && withNames ? namesForList(files, query, this.membersNames) : undefined,
     ]);
     const madeAt = Date.now();
     const size = requestedSize ?? files.durableSize;
     const isBehind = coverage === undefined ? this.logger.isBehind : !coverage.isCurrent;
-    if (isFirst && withNames) await checkNames(files, query, membersNames);
+    if (isFirst && withNames) await checkNames(files, query, this.membersNames);
     this.checkDurable('size', size);
     if (from >= size) throw unknown('from', `entry ${from}`);
     const head = this.within('size', () => this.headAt(size));
@@ -249,6 +253,8 @@ export class LogApi {
     const reason = await this.logger.verify();
     return { holds: reason === undefined, reason: reason ?? null, size: this.logger.files?.durableSize ?? 0 };
   }
+
+  private readonly membersNames = async (): Promise<readonly string[]> => (await this.logger.membersNames?.()) ?? [];
 
   private async inclusionOf(index: number, size: number): Promise<{ entry: string; path: string[] }> {
     const { files } = this;

@@ -56,7 +56,15 @@ export {
   loggedTicketIn,
   votesOf,
 } from './finished-ticket';
-export { namesIn, namesInQuery, unknownNameIn, unknownNameText } from './known-names';
+export {
+  namesIn,
+  namesInQuery,
+  type NamingQuery,
+  similarNames,
+  type UnknownName,
+  unknownNameIn,
+  unknownNameText,
+} from './known-names';
 export { changesOpenTickets, openTicketsAfter, timeProvenBy } from './open-tickets';
 export { LISTED_NAMES_MAX, signedTicketPage, type TicketPage } from './ticket-page';
 export {

@@ -2,12 +2,18 @@ import { type Policy } from '@concordat/shared-state';
 import { isClientId } from '@concordat/shared-state/display-names';
 import type { LogEntry } from './entry';
 import { fieldsOf } from './entry-class';
+import { type LogQuery } from './log-query';
 import { type TicketQuery } from './ticket-query';
 import { ticketNoteIn } from './ticket-note';
 
+const NAME_FIELDS = ['approver', 'agent', 'person'] as const;
+
+/** The fields of a list's or a search's query that name a client, person or operator. */
+export type NamingQuery = Pick<TicketQuery, 'approver' | 'agent'> & Pick<LogQuery, 'person'>;
+
 /** A name in a query that matches nobody. */
 export interface UnknownName {
-  readonly field: 'approver' | 'agent';
+  readonly field: (typeof NAME_FIELDS)[number] | 'member';
   readonly name: string;
   /** The most similar known names, which may be none. */
   readonly similar: readonly string[];
@@ -62,7 +68,8 @@ function distanceIfSimilar(typed: string, known: string): number {
   return known.startsWith(typed) || typed.startsWith(known) ? distanceMax + 1 : Infinity;
 }
 
-function similarNames(name: string, known: readonly string[]): string[] {
+/** Returns the known names that are closest to a name, if any is similar. */
+export function similarNames(name: string, known: readonly string[]): string[] {
   const typed = name.toLowerCase().trim();
   const ranked = known.flatMap((each) => {
     const lower = each.toLowerCase();
@@ -75,14 +82,14 @@ function similarNames(name: string, known: readonly string[]): string[] {
 }
 
 /** Returns the names in a query. A client id is no name: a key can use a swarm without being known to it. */
-export const namesInQuery = (query: TicketQuery): Omit<UnknownName, 'similar'>[] =>
-  (['approver', 'agent'] as const).flatMap((field) => {
+export const namesInQuery = (query: NamingQuery): Omit<UnknownName, 'similar'>[] =>
+  NAME_FIELDS.flatMap((field) => {
     const name = query[field];
     return name === undefined || isClientId(name) ? [] : [{ field, name }];
   });
 
 /** Returns the first name of a query that matches none of the known names, with or without their party. */
-export function unknownNameIn(query: TicketQuery, names: ReadonlySet<string>): UnknownName | undefined {
+export function unknownNameIn(query: NamingQuery, names: ReadonlySet<string>): UnknownName | undefined {
   const known = [...names];
   const unknown = namesInQuery(query).find(({ name }) => !names.has(name) && !known.map(shortName).includes(name));
   return unknown && { ...unknown, similar: similarNames(unknown.name, known) };
@@ -90,9 +97,13 @@ export function unknownNameIn(query: TicketQuery, names: ReadonlySet<string>): U
 
 /** Describes an unknown name. `where` completes "matches nobody". */
 export function unknownNameText({ field, name, similar }: UnknownName, where: string): string {
+  const expected =
+    field === 'member'
+      ? 'pass the node id of a member or guard, as `concordat status` shows them'
+      : 'pass a name, party/name or a whole client id, as `concordat client list` shows them';
   const advice =
     similar.length === 0
-      ? 'pass a name, party/name or a whole client id, as `concordat client list` shows them'
+      ? expected
       : `the closest ${similar.length === 1 ? 'name is' : 'names are'} ${similar.map((each) => JSON.stringify(each)).join(', ')}`;
   return `the ${field} ${JSON.stringify(name)} matches nobody ${where}: ${advice}`;
 }

@@ -64,7 +64,10 @@ export const ERRORS = {
   UNKNOWN_BALLOT: [404, 'The ballot was never opened, or was removed to make room for newer ballots.'],
   UNKNOWN_ENTRY: [404, 'The audit log has not reached that entry or size, or has pruned it.'],
   UNKNOWN_EVIDENCE: [404, 'This service has no evidence with that id.'],
-  UNKNOWN_NAME: [404, 'No client, person or operator has that name. The message suggests similar names.'],
+  UNKNOWN_NAME: [
+    404,
+    'No client, person, operator, member or guard has that name. The message suggests similar names.',
+  ],
   UNKNOWN_PROPOSAL: [
     404,
     'The member does not know this proposal. It may lag behind the member that accepted the proposal.',

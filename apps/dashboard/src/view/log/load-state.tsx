@@ -13,7 +13,7 @@ export function LoadState({ what, loaded: { value, failure, retry } }: LoadState
   if (failure === undefined) return value === undefined ? <p class="quiet">Loading {what}…</p> : null;
   return (
     <p class="refusal" role="alert">
-      {sentence(what)} cannot be read: {visible(failure.message)}.{' '}
+      {sentence(what)} cannot be read: {visible(failure.message.replace(/\.$/, ''))}.{' '}
       <button type="button" onClick={retry}>
         Try again
       </button>

@@ -189,7 +189,7 @@ export const LOG = topic('Audit log', ['memory-logger'], {
         ...damage,
       }),
     ),
-    errors,
+    errors: [...errors, 'UNKNOWN_NAME'],
   },
   export_log: {
     summary: 'Exports a page of audit log entries, by default the oldest, with the data needed to verify them.',
