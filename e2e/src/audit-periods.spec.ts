@@ -1,9 +1,11 @@
+import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { SwarmClient } from '@concordat/client';
 import { until } from '@concordat/until';
 import { type Agent, PartySwarm } from './restricted/party-swarm';
-import { concordatIn } from './testing/command-line';
+import { CLI, concordatIn } from './testing/command-line';
 import type { MemberProcess } from './testing/swarm';
 
 // Each test continues where the previous one ended. No test waits for the logger before it exports a period.
@@ -21,6 +23,12 @@ const offline = (...args: string[]) =>
   concordatIn({ CONCORDAT_TOKEN: parties.token }, 'log', ...args, '--genesis', file('genesis.json'));
 const list = (...args: string[]) => offline('tickets', ...args, '--server', logger.url);
 const keyed = (key: string, state: string) => ({ id: ids[key], kind: 'pay', key, state });
+
+async function warningsOf(...args: string[]): Promise<string> {
+  const env = { ...process.env, CONCORDAT_URL: 'nobody', CONCORDAT_TOKEN: parties.token };
+  const line = [CLI, 'audit', 'log', ...args, '--genesis', file('genesis.json'), '--server', logger.url];
+  return (await promisify(execFile)(process.execPath, line, { env })).stderr;
+}
 
 async function approve(key: string): Promise<void> {
   const ticket = await agent.client.tickets.request({ kind: 'pay', key, arguments: { key } });
@@ -123,6 +131,21 @@ it.each([[[]], [['first.jsonl']], [['log.jsonl']]])(
       body: { error: { code: 'UNKNOWN_NAME', message: expect.stringContaining('"node-1/alice"') as unknown } },
     });
     expect(await search('--agent', 'carol')).toMatchObject({ exitCode: 0, body: { count: 0, open: [] } });
+  },
+);
+
+it('the verification of a whole log names only the ticket that is still open', async () => {
+  expect(await warningsOf('verify', file('log.jsonl'))).toContain(
+    `still open: ${ids['running']} (pay "running", started).`,
+  );
+});
+
+it.each([[[]], [['first.jsonl']], [['log.jsonl']]])(
+  'a mistyped kind gets a warning, and a kind without matching tickets does not, in %j',
+  async (names) => {
+    const search = (kind: string) => warningsOf('tickets', ...names.map(file), '--kind', kind, '--once', 'none');
+    expect(await search('pya')).toContain('has the kind "pya": the closest kind is "pay".');
+    expect(await search('pay')).not.toContain('has the kind');
   },
 );
 

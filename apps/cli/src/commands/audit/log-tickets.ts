@@ -11,6 +11,7 @@ import { supersedesList } from '../../log/earlier-export';
 import { ExportBody } from '../../log/export-body';
 import { parseLog, withExport } from '../../log/open-log';
 import { csvFormat, jsonFormat, type ListFormat, tableFormat } from '../../log/tickets/list-formats';
+import { kindWarning, loggedKindWarning } from '../../log/tickets/list-kinds';
 import { checkFileNames } from '../../log/tickets/list-names';
 import { describeList, listVerdict, listWarnings, selectionText } from '../../log/tickets/list-summary';
 import {
@@ -100,6 +101,9 @@ async function listOfLogger({ query, options, session, take }: Listing): Promise
       },
     );
     body?.save(header);
+    const isEmpty = checked.count + checked.open.length + checked.earlier.length === 0;
+    const unknownKind = isEmpty && query.kind !== undefined ? await loggedKindWarning(logger, query.kind) : undefined;
+    if (unknownKind !== undefined) session.output.warning(unknownKind);
     return checked;
   } finally {
     body?.close();
@@ -117,6 +121,8 @@ async function listOfFile(file: string, { query, options, session, take }: Listi
   );
   const unknownName = checkFileNames(query, known);
   if (unknownName !== undefined) session.output.warning(unknownName);
+  const unknownKind = query.kind === undefined ? undefined : kindWarning(query.kind, known.kinds, 'entry in the file');
+  if (unknownKind !== undefined) session.output.warning(unknownKind);
   const selection = checked.requested === undefined ? '' : selectionText(checked.query);
   if (selection !== '') session.output.warning(`the file has only a selection of the tickets: ${selection}.`);
   return checked;

@@ -1,13 +1,15 @@
-import { parseLogName } from '@concordat/audit-log';
+import { type LoggedTicket, parseLogName } from '@concordat/audit-log';
 import { verifyEntry } from '@concordat/client/verify';
 import { EXIT, primitivesOf, renderFields, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { checkLog } from '../../log/check-log';
+import { checkLog, type LogTrust } from '../../log/check-log';
 import { warnOfLoggerState } from '../../log/damage-text';
 import { supersedesLog } from '../../log/earlier-export';
 import { ExportBody } from '../../log/export-body';
 import { fetchLog } from '../../log/fetch-log';
-import { parseLog, withExport } from '../../log/open-log';
+import { type OpenLog, parseLog, withExport } from '../../log/open-log';
+import { trackOpenTickets } from '../../log/open-tickets';
+import { openWarnings } from '../../log/tickets/list-summary';
 import { isTicketList, parsedValues } from '../../log/tickets/ticket-list';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
@@ -62,8 +64,16 @@ async function verify(file: string | undefined, options: LogOptions, session: Se
   return withExport(file, (first, rest) =>
     isTicketList(first)
       ? verifyTicketList(parsedValues(first, rest), trust, options, session)
-      : printVerdict(checkLog(parseLog(file, first, rest), trust), session),
+      : verifyExport(parseLog(file, first, rest), trust, session),
   );
+}
+
+function verifyExport(log: OpenLog, trust: LogTrust, session: Session): ExitCode {
+  const open = new Map<number, LoggedTicket>();
+  const verdict = checkLog({ ...log, items: trackOpenTickets(log.items, open) }, trust);
+  const exitCode = printVerdict(verdict, session);
+  if (verdict.holds) for (const warning of openWarnings([...open.values()])) session.output.warning(warning);
+  return exitCode;
 }
 
 interface ExportOptions extends LogOptions {

@@ -6,13 +6,15 @@ export interface FileNames {
   readonly names: ReadonlySet<string>;
   /** False if the file names only the people of its own tickets. */
   readonly areAll: boolean;
+  /** The kinds of the file's tickets and policies. */
+  readonly kinds: ReadonlySet<string>;
 }
 
 /**
  * Throws a CliError if a name in the query matches nobody in a file. A file without all names cannot tell a mistake from
  * a person without tickets, so the result is only a warning unless the file has a similar name.
  */
-export function checkFileNames(query: TicketQuery, { names, areAll }: FileNames): string | undefined {
+export function checkFileNames(query: TicketQuery, { names, areAll }: Omit<FileNames, 'kinds'>): string | undefined {
   const unknown = unknownNameIn(query, names);
   if (unknown === undefined) return undefined;
   if (areAll || unknown.similar.length > 0)

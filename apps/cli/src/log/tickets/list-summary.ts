@@ -1,5 +1,4 @@
-import { type LogEntry, ticketNoteIn, type TicketQuery } from '@concordat/audit-log';
-import { type ListedTicket } from '@concordat/client/internal';
+import { type LogEntry, type LoggedTicket, ticketNoteIn, type TicketQuery } from '@concordat/audit-log';
 import { cellText, renderFields } from '@concordat/tooling';
 import { damageWarnings } from '../damage-text';
 import { describeEntry } from '../entry-description';
@@ -11,22 +10,27 @@ const GAPS_SHOWN = 5;
 
 const TICKETS_SHOWN = 5;
 
-function ticketText(ticket: ListedTicket): string {
-  const { id, kind, key, state } = rowOf(ticket);
+function ticketText({ note, ticket }: LoggedTicket): string {
+  const { id, kind, state } = ticket ?? note;
+  const key = ticket?.key ?? null;
   return cellText(`${id} (${kind} ${key === null ? 'with an unknown key' : JSON.stringify(key)}, ${state})`);
 }
 
-function ticketsText(tickets: readonly ListedTicket[]): string {
+function ticketsText(tickets: readonly LoggedTicket[]): string {
   const more = tickets.length - TICKETS_SHOWN;
   return tickets.slice(0, TICKETS_SHOWN).map(ticketText).join(', ') + (more > 0 ? `, and ${more} more` : '');
 }
 
+/** Returns the warning that names the open tickets, if there are any. */
+export const openWarnings = (open: readonly LoggedTicket[]): string[] =>
+  open.length === 0
+    ? []
+    : [
+        `these tickets may have run, and were still open: ${ticketsText(open)}. The list of the period in which a ticket ends has its outcome.`,
+      ];
+
 function carriedWarnings({ open, earlier }: CheckedList): string[] {
-  const warnings: string[] = [];
-  if (open.length > 0)
-    warnings.push(
-      `these tickets may have run, and were still open: ${ticketsText(open)}. The list of the period in which a ticket ends has its outcome.`,
-    );
+  const warnings = openWarnings(open);
   if (earlier.length > 0)
     warnings.push(
       `these tickets of earlier periods ended in this one: ${ticketsText(earlier)}. Count each once: an earlier list also names it if it had started.`,

@@ -23,10 +23,12 @@ export async function ticketsInList(
   take: (ticket: ListedTicket, period: TicketQuery) => void,
 ): Promise<CheckedList & { readonly known: FileNames }> {
   const names = new Set<string>();
+  const kinds = new Set<string>();
   const earlier: ListedTicket[] = [];
   let count = 0;
   const select = (ticket: ListedTicket, listQuery: TicketQuery): boolean => {
     for (const name of namesIn(ticket.entry)) names.add(name);
+    kinds.add(ticket.note.kind);
     const period = withinList(requested, listQuery);
     const role = listedAs(ticket, period);
     if (role === 'earlier') earlier.push(ticket);
@@ -38,5 +40,5 @@ export async function ticketsInList(
   for (const ticket of list.earlier) select(ticket, list.query);
   const open = list.open.filter((ticket) => select(ticket, list.query));
   for (const name of [...(list.names ?? []), ...namesInQuery(list.query).map((each) => each.name)]) names.add(name);
-  return { ...list, requested, count, open, earlier, known: { names, areAll: list.names !== undefined } };
+  return { ...list, requested, count, open, earlier, known: { names, areAll: list.names !== undefined, kinds } };
 }

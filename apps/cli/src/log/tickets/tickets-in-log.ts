@@ -12,6 +12,7 @@ import { namedOperators } from '@concordat/protocol';
 import { primitivesOf } from '@concordat/tooling';
 import { FileCheck, type LogTrust } from '../check-log';
 import { type OpenLog } from '../open-log';
+import { kindsIn } from './list-kinds';
 import { type FileNames } from './list-names';
 import { type CheckedList } from './ticket-list';
 
@@ -28,6 +29,7 @@ export function ticketsInLog(
   const epochs = provenEpochs(genesis, primitives, { chain: header.epochs, ...across });
   const tickets = new LoggedTickets(genesis, primitives, epochs);
   const names = new Set(epochs.all.flatMap(({ table }) => namedOperators(table)).map(({ name }) => `operator:${name}`));
+  const kinds = new Set<string>();
   let coversUntil = 0;
   for (const item of check.verified(items)) {
     if (typeof item === 'string' && placeholderIn(item) !== undefined) continue;
@@ -35,6 +37,7 @@ export function ticketsInLog(
     const ticket = tickets.add(entry, query);
     if (ticket !== undefined) take(ticket, query);
     for (const name of namesIn(entry)) names.add(name);
+    for (const kind of kindsIn(entry)) kinds.add(kind);
     coversUntil = Math.max(coversUntil, timeProvenBy(summaryOf(entry)));
   }
   const oldest = header.receipts.at(-1)?.value.size;
@@ -44,6 +47,6 @@ export function ticketsInLog(
     covers_until: coversUntil,
     ...(damaged.length > 0 && { damaged_ranges: damaged }),
     ...(oldest !== undefined && { oldest }),
-    known: { names, areAll: true },
+    known: { names, areAll: true, kinds },
   };
 }
