@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type MemberEndpoint, type SuccessionProof } from '@concordat/client';
 import { checkGenesis, type NamedContext, parsePin } from '@concordat/client/internal';
-import { type Genesis, toBase64Url } from '@concordat/protocol';
+import { type Genesis, genesisToJson, toBase64Url, tryParseJson } from '@concordat/protocol';
 import { memberAddressOf, readPublicFile } from '@concordat/provisioning';
 import {
   CliError,
@@ -36,13 +36,21 @@ const PUBLIC_MODE = 0o644;
 
 async function verified(old: NamedContext, options: FollowOptions, session: Session): Promise<SuccessionProof> {
   const genesis = resolving(() => checkGenesis(old));
+  const text = readText(options.succession, 'succession');
+  const claimed = (tryParseJson(text) as { readonly successor?: unknown } | null | undefined)?.successor;
+  if (isDeepStrictEqual(claimed, genesisToJson(genesis)))
+    throw new CliError(
+      EXIT.no,
+      'ALREADY_APPLIED',
+      `nothing changed: the context ${old.name} already uses swarm ${genesis.swarm}, the successor in ${options.succession}.`,
+    );
   const pin = pinOf(options, session) ?? parsePin(old.pinEpoch ?? '');
   const pins = pinsOf(await knownChains(genesis, options, session), genesis, pin);
   if (pins.length === 0)
     throw usageError(
       "pass the old swarm's last epoch with --pin-epoch or --epochs, because the operators of an earlier epoch could also sign a succession.",
     );
-  const verdict = successionVerdict(readText(options.succession, 'succession'), genesis, pins, options.maxEpochAge);
+  const verdict = successionVerdict(text, genesis, pins, options.maxEpochAge);
   if (verdict.holds) return verdict;
   throw new CliError(
     EXIT.no,

@@ -267,6 +267,14 @@ describe('`concordat context follow`', () => {
     expect([readGenesisFile(genesis), key, pinEpoch]).toEqual([next, keyFiles[2], undefined]);
   });
 
+  it('says that a second run changed nothing, and does not call the succession invalid', async () => {
+    const { sign, follow } = await client();
+    await sign(1);
+    await follow();
+    for (const more of [[], ['--pin-epoch', '0']])
+      expect(await follow(...more)).toMatchObject({ exitCode: 1, err: text('already uses swarm') });
+  });
+
   it("takes the addresses, but not the key, from another context if that is the successor's", async () => {
     const { sign, follow, file, next } = await client();
     await sign(1);
