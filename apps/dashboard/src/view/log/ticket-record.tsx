@@ -65,7 +65,7 @@ export function TicketRecord(props: TicketRecordProps) {
           <Whole text={ticket.key} />
         </Fact>
       )}
-      {ticket && <PurposeFacts ticket={ticket} />}
+      {ticket && <PurposeFacts ticket={ticket} ownId={undefined} names={names} />}
       <Fact name="Requested by">{who(requester, ticket?.asked_at)}</Fact>
       <Fact name="Votes">
         {votes.length === 0 && 'none'}

@@ -68,7 +68,15 @@ function rejectionsOn(own: Ticket, other: Ticket): EarlierRejection[] {
  * rejection comes first, and then her newest ones. Rejections of the same action have turns of their own, and go first.
  */
 function withPrecedence(rejections: readonly EarlierRejection[]): Set<EarlierRejection> {
-  const series = Map.groupBy(rejections, ({ voter, action }) => `${voter} ${String(action === 'same')}`);
+  // The live page's type check includes this file, and ES2023 has no `Map.groupBy`.
+  const series = new Map<string, EarlierRejection[]>();
+  for (const rejection of rejections) {
+    const { voter, action } = rejection;
+    const name = `${voter} ${String(action === 'same')}`;
+    const earlier = series.get(name);
+    if (earlier === undefined) series.set(name, [rejection]);
+    else earlier.push(rejection);
+  }
   const ranked = [...series.values()].flatMap((each) =>
     each.map((rejection, index) => [rejection, index === 0 ? 0 : each.length - index] as const),
   );
