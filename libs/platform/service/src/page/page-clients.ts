@@ -74,7 +74,7 @@ export async function pageClients(
 
 /** Returns one client with its quota, and the namespaces that name it. Rejects with an ApiError. */
 export async function pageClient(members: Members, idOrName: string): Promise<AnswerOf<'get_page_client'>> {
-  const found = await lookUp(members, idOrName);
+  const found = isClientId(idOrName) || idOrName.includes('/') ? await lookUp(members, idOrName) : undefined;
   if (found === undefined) throw new ApiError(404, 'UNKNOWN_CLIENT', `no party has admitted the client ${idOrName}`);
   const [client, { namespaces }] = await Promise.all([
     withUse(members, found),

@@ -26,9 +26,9 @@ it('an entry after the end of the log is unknown', async () => {
 });
 
 it.each([
-  [new Error('no responders'), 'NO_LOGGER'],
-  [{ status: 503, code: 'LOG_DAMAGED', message: 'damaged' }, 'LOG_DAMAGED'],
-])('a search that fails with %j has the code %s', async (failure, code) => {
+  [new Error('no responders'), 'NO_LOGGER', 'no memory logger responds'],
+  [{ status: 503, code: 'LOG_DAMAGED', message: 'log.entries: damaged', reason: 'damaged' }, 'LOG_DAMAGED', 'damaged'],
+])('a search that fails with %j has the code %s', async (failure, code, message) => {
   const ask = jest.fn().mockRejectedValue(failure);
-  await expect(searchPageLog(ask, { kind: 'all', limit: 1 })).rejects.toMatchObject({ status: 503, code });
+  await expect(searchPageLog(ask, { kind: 'all', limit: 1 })).rejects.toMatchObject({ status: 503, code, message });
 });
