@@ -42,6 +42,10 @@ class MissedReceipts extends Error {}
 const prunesTooFast = (api: HttpApi): CliError =>
   noLog(api, 'it prunes entries faster than they can be downloaded. Raise its LOG_MEBIBYTES_MAX');
 
+/** Returns a page's entries, with the placeholders of the damaged ones at their positions. */
+const itemsOf = ({ entries, placeholders }: ExportPage): readonly object[] =>
+  placeholders === undefined ? entries : [...entries, ...placeholders].sort((a, b) => a.index - b.index);
+
 /** Downloads and verifies a memory logger's whole log, one page at a time. Rejects with a CliError on failure. */
 export async function fetchLog(
   api: HttpApi,
@@ -135,12 +139,13 @@ class Download {
     this.verifier.beginEntries(knownHeads(start.log, this.trust));
     for (let { from } = start; ;) {
       const page = await this.page({ from });
-      const { entries, next } = page;
-      for (const line of parsed(api, () => entries.map((entry) => canonicalJson(entry)))) {
+      const { next } = page;
+      const lines = parsed(api, () => itemsOf(page).map((item) => canonicalJson(item)));
+      for (const line of lines) {
         this.verifier.add(line);
         this.options.body?.add(line);
       }
-      if (next === null || entries.length === 0) return page;
+      if (next === null || lines.length === 0) return page;
       if (next <= from) throw noLog(api, `the page of entries after index ${from} does not advance to later entries`);
       from = next;
     }

@@ -52,8 +52,12 @@ it('pages and searches omit a damaged entry, exports have its placeholder, and o
     entries: [{ index: 2 }, { index: 0 }],
     ...stated,
   });
-  const { entries, damage } = await api.export(page);
-  expect([entries.map((entry) => 'damaged' in entry), damage?.value.ranges]).toEqual([[false, true, false], [RANGE]]);
+  expect(await api.export(page)).toMatchObject({
+    entries: [{ index: 0 }, { index: 2 }],
+    placeholders: [{ index: 1 }],
+    head: { value: { size: 3 } },
+    damage: { value: { ranges: [RANGE] } },
+  });
   expect(await api.prove({ index: 2 })).toMatchObject({ entry: { index: 2 } });
   await expect(api.prove({ index: 1 })).rejects.toThrow('cannot read entry 1 (logged after 2027-01-01T');
 });

@@ -7,6 +7,7 @@ import {
   type KeptEntry,
   type LogEntry,
   type LogHead,
+  type Placeholder,
   signHead,
   type TicketQuery,
 } from '@concordat/audit-log';
@@ -65,7 +66,9 @@ export interface LoggerPort {
   verify(): Promise<string | undefined>;
 }
 
-type LogPage = Pick<AnswerOf<'export_log'>, 'format' | 'swarm_id' | 'log' | 'from' | 'entries' | 'next'>;
+type LogPage = Pick<AnswerOf<'export_log'>, 'format' | 'swarm_id' | 'log' | 'from' | 'entries' | 'next'> & {
+  readonly placeholders: Placeholder[];
+};
 
 /** Creates the handlers of the memory logger's API. */
 export function loggerHandlers(logger: LoggerPort): HandlersOf<'memory-logger'> {
@@ -129,8 +132,8 @@ export class LogApi {
         ...this.damageSince(),
       };
     }
-    const page = await this.page(from ?? Math.max(this.oldest, durableSize - limit), limit);
-    return { ...page, entries: page.entries.filter((entry) => 'event' in entry), ...this.damageSince() };
+    const { placeholders: _, ...page } = await this.page(from ?? Math.max(this.oldest, durableSize - limit), limit);
+    return { ...page, ...this.damageSince() };
   }
 
   /** Returns the newest entries that match a query, from the files and the archive. */
@@ -154,12 +157,13 @@ export class LogApi {
    * logger's appointment, and the receipts for pruned entries. Only the last page has the epoch chain.
    */
   async export({ from, limit }: InputOf<'export_log'>): Promise<AnswerOf<'export_log'>> {
-    const page = await this.page(from ?? this.oldest, limit);
-    const head = this.headAt(page.from + page.entries.length);
+    const { placeholders, ...page } = await this.page(from ?? this.oldest, limit);
+    const head = this.headAt(page.from + page.entries.length + placeholders.length);
     const { damaged_ranges: ranges } = this.damageSince();
     const { swarmId, signer } = this.logger.identity;
     return {
       ...page,
+      ...(placeholders.length > 0 && { placeholders }),
       head,
       ...(head && ranges && { damage: signValue('log-damage', swarmId, { root: head.value.root, ranges }, signer) }),
       ...credentialsOf(this.logger.identity, page.next === null ? this.logger.epochs : undefined),
@@ -329,12 +333,13 @@ export class LogApi {
         size,
       });
     const { swarmId } = this.logger.identity;
-    const entries = await readPage(this.files, from, Math.min(from + limit, size), PAGE_BYTES_MAX);
+    const items = await readPage(this.files, from, Math.min(from + limit, size), PAGE_BYTES_MAX);
     if (from < this.oldest) throw unknown('from', `entry ${from}`);
-    const end = from + entries.length;
+    const end = from + items.length;
     return {
       ...{ format: LOG_FORMAT, swarm_id: swarmId, log: this.logger.logName, from },
-      entries,
+      entries: items.filter((item) => 'event' in item),
+      placeholders: items.filter((item) => 'damaged' in item),
       next: end < this.files.durableSize ? end : null,
     };
   }

@@ -202,8 +202,11 @@ export const LOG = topic('Audit log', ['memory-logger'], {
     answer: named(
       'LogExport',
       page.extend({
-        entries: z.array(
-          unchecked(z.union([entry, specified<Placeholder>('12.11', { damaged: digest, index: whole })])),
+        entries: z.array(unchecked(entry)),
+        placeholders: added(
+          '0.6.0',
+          z.array(specified<Placeholder>('12.11', { damaged: digest, index: whole })),
+          "The hashes of this page's damaged entries, if there are any.",
         ),
         ...signedHead,
         receipts,
