@@ -1,5 +1,5 @@
 import { sharedStateModule } from '@concordat/modules';
-import { canonicalJson, utf8Text, type EpochTable } from '@concordat/protocol';
+import { canonicalJson, supports, utf8Text, type EpochTable } from '@concordat/protocol';
 import {
   isFailure,
   type Approver,
@@ -52,6 +52,8 @@ export class PasskeysChecker {
   /** Whether the vote of each accepted assertion failed, by signature. */
   private readonly used = new Map<string, boolean>();
   private place = '';
+  /** The time that a vote in the current batch must get, if its protocol records one. */
+  private voteTime: Pick<TicketVote, 'at'> = {};
 
   constructor(
     private readonly cluster: Cluster,
@@ -67,8 +69,9 @@ export class PasskeysChecker {
         const request = JSON.parse(utf8Text(value)) as StateOperation;
         this.place = `request ${id} (${request.op})`;
         const caller = envelope.signerKey.slice(2);
-        if (request.op === 'passkey_vote')
-          this.checkAssertion(request, result, cluster.history.epochs.at(block.sequence).table);
+        const { table } = cluster.history.epochs.at(block.sequence);
+        this.voteTime = supports(table, 'ticketTimes') ? { at: block.logTime } : {};
+        if (request.op === 'passkey_vote') this.checkAssertion(request, result, table);
         else if (request.op === 'vote') this.checkVote({ ...request, voter: caller }, result);
         else if (!isFailure(result)) this.apply(request, caller, result);
       }
@@ -125,7 +128,7 @@ export class PasskeysChecker {
     if (ticket === undefined) return;
     const voter = stateOf(ticket) === 'asked' ? this.voterOf(key, ticket) : undefined;
     if (voter !== undefined) {
-      ticket.votes.push({ voter, ...(key !== voter && { key }), name: '', approve, reason });
+      ticket.votes.push({ voter, ...(key !== voter && { key }), name: '', approve, reason, ...this.voteTime });
       this.reached.add(this.passkeys.has(key) ? 'passkey_counted' : 'key_file_counted');
       if (ticket.approvers?.flatMap(idsOf).includes(key) === false) this.reached.add('later_key_counted');
       if (stateOf(ticket) === 'granted') this.reached.add('granted');
