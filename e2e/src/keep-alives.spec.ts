@@ -35,7 +35,7 @@ describe('locks in a swarm of real processes', () => {
   }
 
   it('are renewed by the Python client without writes', async () => {
-    const args = [join(__dirname, 'testing/lock-holder.py'), join(swarm.folder, 'genesis.json'), '3'];
+    const args = [join(__dirname, 'testing/lock-holder.py'), join(swarm.folder, 'genesis.json'), '6'];
     const env = { ...process.env, PYTHONPATH: join(ROOT, 'clients/python'), PYTHONDONTWRITEBYTECODE: '1' };
     const holding = promisify(execFile)('python3', [...args, swarm.member(0).url], { env });
     const renewing = renewalsWithoutWrites().finally(() => holding.child.stdin?.end());

@@ -4,7 +4,7 @@ import type { Acknowledged } from './load';
 import type { MemberProcess } from './swarm';
 
 /** The error codes which guarantee that the member did not accept the proposal. */
-const NOT_TAKEN = ['LEAVING', 'NO_QUORUM'];
+const NOT_TAKEN = ['OVERLOADED', 'LEAVING', 'NO_QUORUM'];
 
 /** Returns the first error code in an error's chain of causes. */
 function codeOf(error: unknown): unknown {
