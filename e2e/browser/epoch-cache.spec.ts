@@ -44,7 +44,7 @@ describe('the pages of a swarm with many epochs', () => {
     expect(phone.errors).toEqual([]);
   });
 
-  it('download all epochs for the first certificate on the live page, and two after a reload', async () => {
+  it('download all epochs for the first certificate on the live page, and two at the next visit', async () => {
     const url = up.urlOf('node-0');
     const page = await new PageOpener(browser).open(url);
     const inspect = async (value: string): Promise<void> => {
@@ -53,7 +53,8 @@ describe('the pages of a swarm with many epochs', () => {
       await page.getByText('The certificate is valid').waitFor();
     };
     expect(await downloads(page, () => inspect('first value'))).toBe(EPOCHS);
-    await page.reload();
+    // A reload would open the first decision again.
+    await page.goto(url);
     expect(await downloads(page, () => inspect('second value'))).toBe(2);
   });
 });
