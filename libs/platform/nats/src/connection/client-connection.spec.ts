@@ -94,7 +94,9 @@ describe('a TLS connection to a broker', () => {
   }
 
   async function connected(url: string, options: Partial<NatsBusOptions>): Promise<NatsBus> {
-    const bus = await connectBus({ url, name: 'test', reconnectDelayMinMs: 5, reconnectDelayMaxMs: 20, ...options });
+    // The fake server shares the client's thread, so on a busy machine the default of 2 s is too short.
+    const timing = { connectTimeoutMs: 15_000, reconnectDelayMinMs: 5, reconnectDelayMaxMs: 20 };
+    const bus = await connectBus({ url, name: 'test', ...timing, ...options });
     cleanups.push(() => bus.close());
     return bus;
   }
