@@ -11,7 +11,7 @@ RUN node scripts/build.mjs && node scripts/image-files.mjs /packed
 
 FROM ${NODE_IMAGE}
 ARG APP=consensus-node
-ARG VERSION=0.6.0
+ARG VERSION=0.7.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="concordat ${APP}" \
   org.opencontainers.image.description="Byzantine-fault-tolerant consensus over NATS" \

@@ -44,7 +44,7 @@ x-environment: &environment
 
 x-member: &member
   <<: *service
-  image: ${MEMBER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/consensus-node:0.6.0}
+  image: ${MEMBER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/consensus-node:0.7.0}
   pull_policy: never
   build: { <<: *build, args: { <<: *build-args, APP: consensus-node } }
 
@@ -65,7 +65,7 @@ x-nats: &nats
   user: 10001:10001
   # A new release changes this label, so Compose restarts the server, which then loads that release's permissions.
   labels:
-    concordat.provisioned-by: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.6.0}
+    concordat.provisioned-by: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.7.0}
   working_dir: /swarm
   entrypoint: [nats-server, --config, nats-server.conf]
   networks: [broker]
@@ -81,7 +81,7 @@ services:
   # Creates the keys, TLS certificates and broker permissions on the first run. Later runs keep the existing keys.
   # CLI_IMAGE may be of an earlier release, so this service uses the command name that all releases know.
   provision:
-    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.6.0}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.7.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: cli } }
     # New volumes belong to root, so this service runs as root and then transfers the files to user 10001.
@@ -167,7 +167,7 @@ services:
 
   orchestrator:
     <<: *service
-    image: ${ORCHESTRATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/orchestrator:0.6.0}
+    image: ${ORCHESTRATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/orchestrator:0.7.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: orchestrator } }
     environment:
@@ -179,7 +179,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8100:8100']
   security-monitor:
     <<: *service
-    image: ${SECURITY_MONITOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/security-monitor:0.6.0}
+    image: ${SECURITY_MONITOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/security-monitor:0.7.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: security-monitor } }
     environment: { <<: *environment, HTTP_PORT: 8101, PROTECTION_LEVEL: '${PROTECTION_LEVEL:-standard}' }
@@ -187,7 +187,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8101:8101']
   validator:
     <<: *service
-    image: ${VALIDATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/validator:0.6.0}
+    image: ${VALIDATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/validator:0.7.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: validator } }
     environment: { <<: *environment, HTTP_PORT: 8102, NODE_ID: validator }
@@ -195,7 +195,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8102:8102']
   memory-logger:
     <<: *service
-    image: ${MEMORY_LOGGER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/memory-logger:0.6.0}
+    image: ${MEMORY_LOGGER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/memory-logger:0.7.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: memory-logger } }
     environment: { <<: *environment, HTTP_PORT: 8103 }
@@ -205,7 +205,7 @@ services:
   # Runs a command as a client: `docker compose run --rm concordat state put color blue`
   concordat: &command
     <<: *service
-    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.6.0}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.7.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: cli } }
     profiles: [tools]

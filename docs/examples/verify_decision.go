@@ -229,7 +229,7 @@ func newEpoch(t table, swarmID []byte) epoch {
 			protocol = m.protocol()
 		}
 	}
-	must(protocol >= 1 && protocol <= 6, "epoch %d follows a protocol that this example does not know (7.10)", t.Epoch)
+	must(protocol >= 1 && protocol <= 7, "epoch %d follows a protocol that this example does not know (7.10)", t.Epoch)
 	return epoch{t, swarmID, hash("epoch-table", t.bytes()), protocol}
 }
 

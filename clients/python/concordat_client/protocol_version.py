@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 # features: written by npm run generate
-PROTOCOL_VERSION = 6
+PROTOCOL_VERSION = 7
 ProtocolFeature = Literal[
     "fast_path",
     "leader_first_relay",

@@ -3,7 +3,7 @@
  * release that changes how anything is validated, executed or signed must increase this number. It must apply the
  * change only in epochs that use the new version.
  */
-export const PROTOCOL_VERSION = 6;
+export const PROTOCOL_VERSION = 7;
 
 /**
  * The first protocol of each feature (Spec §7.10). Every feature has its own row, also if others have the same number.
