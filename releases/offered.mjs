@@ -7,9 +7,9 @@ import { commandsOf } from './offered/commands.mjs';
 import { routesOf } from './offered/routes.mjs';
 import { acceptedBy, refusedOf } from './offered/settings.mjs';
 
-// `node releases/offered.mjs [OFFER.json...]` prints this version's offer, which is a JSON description of its public
-// interface. The offer is extracted from the sources without running a swarm. For each given offer file of an
-// earlier release, the script also lists the settings of that release that this version rejects.
+// `node releases/offered.mjs` prints this version's offer, which is a JSON description of its documented interface. The
+// offer is extracted from the sources without running a swarm. The script also lists the settings of the newest
+// release's offer that this version rejects.
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const GUARDS = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'];
@@ -20,7 +20,8 @@ const SOURCES = [
   ['memberSettings', 'apps/consensus-node/src/config/settings.ts'],
   ['cli', 'apps/cli/src/program.ts'],
   ['loadAllCommands', 'apps/cli/src/commands/command-table.ts', 'loadAllCommands'],
-  ['client', 'libs/sdk/client/src/package-entry.ts'],
+  ['client', 'libs/sdk/client/src/index.ts'],
+  ['verifiers', 'libs/sdk/client/src/verify.ts'],
   ...GUARDS.map((name, index) => [`settings${index}`, `apps/${name}/src/config.ts`, 'SCHEMAS']),
 ];
 
@@ -43,7 +44,7 @@ const offer = {
   nats: each(({ server }) => sources.api.endpointsOf(server).toSorted()),
   commands: commandsOf(sources.cli.createProgram(session, await sources.loadAllCommands())),
   client: {
-    exports: namesOf(sources.client),
+    exports: [...namesOf(sources.client), ...namesOf(sources.verifiers).map((name) => `verify: ${name}`)],
     methods: clientMembers(),
   },
   metrics: each((_, name) =>
@@ -53,11 +54,8 @@ const offer = {
   profiles: namesOf(PROFILES),
   errors: namesOf({ ...codes.command, ...codes.clients, ...codes.mcp, ...sources.api.ERRORS }),
 };
-const refused = process.argv
-  .slice(2)
-  .map((released) =>
-    Object.entries(JSON.parse(readFileSync(released, 'utf8')).settings).flatMap(([name, settings]) =>
-      refusedOf(services[name]?.settings ?? {}, settings).map((fault) => `${name}: ${fault}`),
-    ),
-  );
+const released = JSON.parse(readFileSync(join(ROOT, 'releases/offer.json'), 'utf8'));
+const refused = Object.entries(released.settings).flatMap(([name, settings]) =>
+  refusedOf(services[name]?.settings ?? {}, settings).map((fault) => `${name}: ${fault}`),
+);
 process.stdout.write(JSON.stringify({ offer, refused }));

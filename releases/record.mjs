@@ -29,9 +29,9 @@ import { recordProxy } from './record/proxy.mjs';
 import { ask, end, ReleasedCode, writeExpected } from './record/released-code.mjs';
 import { recordState } from './record/state.mjs';
 
-// Run `node releases/record.mjs NAME` at the commit of a release. It writes releases/NAME, which contains the release's
-// public interface and, for each engine, a data directory with a list of its decisions. From protocol 4 on, its
-// subdirectory `home` contains a party of another swarm.
+// Run `node releases/record.mjs NAME` at the commit of a release. It writes releases/NAME, which contains a data directory
+// with a list of its decisions for each engine. From protocol 4 on, its subdirectory `home` contains a party of another
+// swarm. For a new release, the script also replaces releases/offer.json with the release's documented interface.
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const ENGINES = ['pbft', 'hotstuff'];
@@ -152,12 +152,8 @@ async function record(release, base, engine) {
   cleanUp(folder, [base, dirname(HERE)]);
 }
 
-/**
- * Writes the description of the release's public interface (its offer) to `file`, unless the file exists. An existing
- * file is kept, because the sources may have changed since the release.
- */
+/** Writes the description of this checkout's documented interface (its offer) to `file`. */
 async function recordOffer(file) {
-  if (existsSync(file)) return;
   const output = spawnSync(process.execPath, [join(HERE, 'offered.mjs')], { encoding: 'utf8', maxBuffer: 2 ** 26 });
   if (output.status !== 0) throw new Error(`the offer could not be extracted from the sources: ${output.stderr}`);
   const text = JSON.stringify(JSON.parse(output.stdout).offer);
@@ -168,8 +164,9 @@ const release = RELEASES.find(({ name }) => name === process.argv[2]);
 if (release === undefined)
   throw new Error(`specify one of these releases: ${RELEASES.map(({ name }) => name).join(', ')}`);
 const kept = join(HERE, release.name);
+// The sources may have changed since a release that is recorded again.
+if (!existsSync(kept)) await recordOffer(join(HERE, 'offer.json'));
 mkdirSync(kept, { recursive: true });
-await recordOffer(join(kept, 'offer.json'));
 const base = realpathSync(mkdtempSync(join(tmpdir(), 'concordat-release-')));
 for (const engine of ENGINES) {
   await record(release, base, engine);

@@ -21,16 +21,11 @@ export interface Release {
 /** All releases, oldest first. */
 export const RELEASES = JSON.parse(readFileSync(join(ROOT, 'releases/releases.json'), 'utf8')) as readonly Release[];
 
-function newestOf(releases: readonly Release[]): Release {
-  const newest = releases.at(-1);
-  assert(newest, 'releases/releases.json lists no such release');
-  return newest;
-}
+const newest = RELEASES.at(-1);
+assert(newest, 'releases/releases.json lists no release');
 
-export const NEWEST_RELEASE = newestOf(RELEASES);
-
-/** The newest release with an older protocol than that of NEWEST_RELEASE. Its upgrade always switches the protocol. */
-export const RELEASE_BEFORE_SWITCH = newestOf(RELEASES.filter(({ protocol }) => protocol < NEWEST_RELEASE.protocol));
+/** The only release whose programs and members must work with this version. */
+export const NEWEST_RELEASE: Release = newest;
 
 /** Returns the directory with the release's sources and `dist`. The first call in a checkout builds the release. */
 export function rootOf(release: Release): string {

@@ -1,17 +1,10 @@
-import { NEWEST_RELEASE, RELEASE_BEFORE_SWITCH, RELEASES } from './builds';
+import { NEWEST_RELEASE } from './builds';
 import { testRollingUpgrade } from './mixed-swarm';
 
 const PAUSE_MS = 300;
-const RECENT = [RELEASE_BEFORE_SWITCH, NEWEST_RELEASE];
 
-describe.each(RELEASES)('a rolling upgrade from $version with pbft', (release) => {
-  testRollingUpgrade(release, 'pbft');
-});
-
-describe.each(RELEASES)('a rolling upgrade from $version with hotstuff', (release) => {
-  testRollingUpgrade(release, 'hotstuff');
-});
-
-describe.each(RECENT)('a rolling upgrade from $version with pbft under light load', (release) => {
-  testRollingUpgrade(release, 'pbft', PAUSE_MS);
+describe(`a rolling upgrade from ${NEWEST_RELEASE.version}`, () => {
+  describe('with pbft', () => testRollingUpgrade(NEWEST_RELEASE, 'pbft'));
+  describe('with hotstuff', () => testRollingUpgrade(NEWEST_RELEASE, 'hotstuff'));
+  describe('with pbft under light load', () => testRollingUpgrade(NEWEST_RELEASE, 'pbft', PAUSE_MS));
 });

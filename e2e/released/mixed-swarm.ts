@@ -60,7 +60,6 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
         expect(decisions.map(({ value }) => value)).toEqual([1, 2, 3]);
       }
     }
-    if (protocol < 2) return;
     await useSharedState(connect, 'before');
     await useSharedState(connect, 'unsigned', { genesis: undefined });
     await useSharedState(connect, 'nats', { genesis: undefined, servers: swarm.nats.url, swarm: swarm.genesis.swarm });
@@ -82,13 +81,12 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
   });
 
-  if (protocol >= 2)
-    it('serves keys and locks to clients of both versions', async () => {
-      const released = clientOf(release);
-      await useSharedState(released.connect, 'released');
-      await useSharedState(connect, 'current');
-      await useSharedState(connect, 'unsigned', { genesis: undefined });
-    });
+  it('serves keys and locks to clients of both versions', async () => {
+    const released = clientOf(release);
+    await useSharedState(released.connect, 'released');
+    await useSharedState(connect, 'current');
+    await useSharedState(connect, 'unsigned', { genesis: undefined });
+  });
 
   it('forms a quorum of mixed versions when a member is killed, and the member votes after its restart', async () => {
     const leader = await swarm.leader();
@@ -119,8 +117,6 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
       load.forgetResetsOf(member);
     }
     for (const member of protocol < PROTOCOL_VERSION ? swarm.members : []) {
-      if (protocol === 1)
-        expect((await swarm.member(0).decide('before'))['certificate']).not.toHaveProperty('prepares');
       await recordUpgrade(swarm, member);
     }
     await load.more();

@@ -9,11 +9,10 @@ import { expectAllThere } from '../src/testing/load';
 import { exitCodesWith, newKeyOption, PENDING, untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { ready } from '../src/testing/readiness';
 import { ROOT, Swarm, type MemberProcess } from '../src/testing/swarm';
-import { clientOf, programOf, RELEASES } from './builds';
+import { programOf, RELEASES } from './builds';
 import { recordUpgrade, UPGRADE_TIMEOUTS } from './upgrades';
 
 const WITHOUT_THRESHOLD = RELEASES.filter(({ protocol }) => protocol === 2);
-const LARGE = { kind: 'pay', key: 'large', arguments: 'x'.repeat(20_000) };
 
 // The tests follow docs/operating/upgrading.md, and each one continues where the previous one ended.
 describe.each(WITHOUT_THRESHOLD)('a cluster upgraded from release $version to the current version', (release) => {
@@ -99,13 +98,6 @@ describe.each(WITHOUT_THRESHOLD)('a cluster upgraded from release $version to th
     await swarm.stop();
   });
 
-  it('rejects ticket arguments above 16 KiB while it still runs the old release', async () => {
-    const keyless = await connect({ servers: swarm.member(0).url });
-    for (const { tickets } of [agent, keyless])
-      await expect(tickets.request(LARGE)).rejects.toThrow(/16 KiB.*`concordat member upgrade`/);
-    await keyless.close();
-  });
-
   it('can be set to require two operators for admin changes only after every member is registered as upgraded', async () => {
     load = new DirectLoad(swarm.members, 1);
     writing = write();
@@ -160,13 +152,6 @@ describe.each(WITHOUT_THRESHOLD)('a cluster upgraded from release $version to th
     await pay(open, 2);
     expect(paid).toEqual([1, 2]);
     expect(await agent.tickets.budgets()).toMatchObject([{ limit: 500, spent: 20 }]);
-  });
-
-  it('accepts a ticket with arguments above 16 KiB, and a client of the old release sees those arguments as null', async () => {
-    const { id, digest } = await agent.tickets.request(LARGE);
-    const released = clientOf(release);
-    const reader = await released.connect({ servers: swarm.member(0).url });
-    expect(await reader.tickets.get(id).finally(() => reader.close())).toMatchObject({ digest, arguments: null });
   });
 
   it('keeps the monitoring services healthy, and continues the same audit log', async () => {

@@ -10,7 +10,7 @@ import {
 } from '../../scripts/ensure.mjs';
 
 /**
- * `npx nx run e2e:released`: tests swarms that mix members of this version with members of each release. A release is
+ * `npx nx run e2e:released`: tests this version with the members, examples and stored data of releases. A release is
  * built from the git history when a suite first uses it.
  */
 await withSetupErrors(() => {

@@ -7,15 +7,11 @@ import { EmptyFolder, ROOT } from '../installed/empty-folder';
 import { Party } from '../installed/party';
 import { PENDING } from '../src/testing/operator-commands';
 import { RELEASES, rootOf } from './builds';
-import { LANGUAGES, programsWith, TokenAgent } from './token-agents';
 
 const KEYS_MAX = 40;
 /** More keys than any default share of `KEYS_MAX` has. */
 const ABOVE_SHARE = KEYS_MAX / 4 + 1;
-const CONFLICT = {
-  code: 'CONFLICT',
-  message: "the key 'absent' does not exist, but the request expects it to exist with a specific revision",
-};
+const STORED = 'written by the release';
 
 /** Puts the command of the checkout at `root` on the party's PATH. */
 function install(party: Party, root: string): void {
@@ -44,10 +40,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
   'a swarm that four parties founded with release $version',
   (release) => {
     const parties: Party[] = [];
-    const counts = { typescript: 0, python: 0 };
     let alpha: Party;
-    let oldPackages: EmptyFolder;
-    let newPackages: EmptyFolder;
 
     const others = (party: Party): Party[] => parties.filter((other) => other !== party);
     const next = (party: Party): Party => parties[(parties.indexOf(party) + 1) % parties.length]!;
@@ -61,20 +54,6 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
       await next(next(party)).run(approve);
     }
 
-    /** Runs both programs at a party before, during and after an action. No increment may be lost or repeated. */
-    async function underLoad(packages: EmptyFolder, at: Party, action: () => Promise<unknown>): Promise<void> {
-      const agents = LANGUAGES.map((language) => new TokenAgent(language, packages, at.file('agent')));
-      try {
-        await Promise.all(agents.map((agent) => agent.progress()));
-        await action();
-        await Promise.all(agents.map((agent) => agent.progress()));
-      } finally {
-        await Promise.all(agents.map((agent) => agent.stop()));
-      }
-      for (const { language, rounds } of agents)
-        expect(rounds).toEqual(rounds.map(() => ({ count: ++counts[language], ...CONFLICT })));
-    }
-
     const recordedProtocols = (expected: readonly number[]): Promise<unknown> =>
       until(`all members have recorded the protocols ${expected.join()}`, async () => {
         for (const party of parties) {
@@ -86,8 +65,6 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
 
     beforeAll(async () => {
       const root = rootOf(release);
-      oldPackages = programsWith(root);
-      newPackages = programsWith(ROOT);
       for (const name of ['alpha', 'beta', 'gamma', 'delta']) {
         const party = await Party.create(new EmptyFolder(), name);
         parties.push(party);
@@ -105,7 +82,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
       await alpha.run('concordat party grant worker --out worker');
       for (const party of parties) party.start('concordat run');
       await Promise.all(parties.map(serving));
-      await alpha.run(...LANGUAGES.map((key) => `concordat state put ${key} 0`));
+      await alpha.run(`concordat state put stored '${STORED}'`);
       await change(alpha, `concordat state limits --keys ${KEYS_MAX}`);
     });
     afterAll(async () => {
@@ -113,51 +90,28 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
       EmptyFolder.removeAll();
     });
 
-    it("serves the release's client packages while one party after another installs this version", async () => {
-      for (const party of parties)
-        await underLoad(oldPackages, next(party), async () => {
-          await party.stop();
-          install(party, ROOT);
-          await party.run('concordat party renew');
-          party.start('concordat run');
-          await serving(party);
-        });
-    });
-
-    it("serves the release's client packages while the parties exchange their new public files", async () => {
-      await underLoad(oldPackages, alpha, async () => {
-        for (const party of parties) {
-          for (const other of others(party)) party.receive(other);
-          await party.run(
-            `concordat party trust ${others(party)
-              .map(({ name }) => `${name}.party.json`)
-              .join(' ')}`,
-          );
-        }
+    it('keeps its keys and tokens while one party after another installs this version, and switches the protocol', async () => {
+      for (const party of parties) {
+        await party.stop();
+        install(party, ROOT);
+        await party.run('concordat party renew');
+        party.start('concordat party run');
+        await serving(party);
+      }
+      for (const party of parties) {
+        for (const other of others(party)) party.receive(other);
+        const files = others(party).map(({ name }) => `${name}.party.json`);
+        await party.run(`concordat party trust ${files.join(' ')}`);
+      }
+      for (const party of parties) await change(party, 'concordat member upgrade');
+      await recordedProtocols(Array<number>(4).fill(PROTOCOL_VERSION));
+      await withClient({ context: alpha.file('agent') }, async ({ state }) => {
+        expect((await state.get('stored')).entry?.value).toBe(STORED);
       });
-    });
-
-    it("serves the release's client packages until the last member's upgrade is recorded", async () => {
-      await underLoad(oldPackages, alpha, async () => {
-        for (const party of others(alpha)) await change(party, 'concordat upgrade');
-        await recordedProtocols([3, PROTOCOL_VERSION, PROTOCOL_VERSION, PROTOCOL_VERSION]);
-      });
-    });
-
-    it('gives unchanged programs with the new packages the same results and errors across the switch to the newest protocol', async () => {
-      await underLoad(newPackages, alpha, async () => {
-        await change(alpha, 'concordat upgrade');
-        await recordedProtocols(Array<number>(4).fill(PROTOCOL_VERSION));
-      });
-    });
-
-    it("fails programs with the release's packages after the switch, with an error that names the protocol", async () => {
-      const agents = LANGUAGES.map((language) => new TokenAgent(language, oldPackages, alpha.file('agent')));
-      await Promise.all(agents.map((agent) => expect(agent.stop()).rejects.toThrow(`protocol ${PROTOCOL_VERSION}`)));
     });
 
     it('admits a client that can write through each member, while the old tokens work', async () => {
-      await underLoad(newPackages, alpha, () => alpha.run('concordat party grant planner --role proposer'));
+      await alpha.run('concordat client grant planner --role proposer');
       const genesis: unknown = JSON.parse(alpha.read('genesis.json'));
       const { members } = JSON.parse(alpha.read('planner/context.json')) as { members: { url: string }[] };
       expect(members.map(({ url }) => url).sort()).toEqual(parties.map(urlOf).sort());
@@ -185,7 +139,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
     });
 
     it('verifies the audit log that the release began, with the other parties as witnesses', async () => {
-      const verdict = JSON.parse(await alpha.run('concordat log verify --json')) as {
+      const verdict = JSON.parse(await alpha.run('concordat audit log verify --json')) as {
         holds: boolean;
         witnessed: number;
       };
@@ -194,19 +148,19 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
     });
 
     it('revokes a token that the release granted', async () => {
-      await alpha.run('concordat party revoke agent');
+      await alpha.run('concordat client revoke agent');
       expect(await alpha.call('cluster/status', undefined, alpha.read('agent/token'))).toMatchObject({
         error: { code: 'UNAUTHENTICATED' },
       });
     });
 
     it('serves the new client, and a refreshed client of the release, while their own party is down', async () => {
-      await alpha.run('concordat party refresh worker --out worker');
+      await alpha.run('concordat client refresh worker --out worker');
       await alpha.stop();
       for (const name of ['planner', 'worker'])
         await withClient({ context: alpha.file(name) }, async ({ state }) => {
           await state.put('plan', name, { timeoutMs: 55_000 });
-          expect((await state.get('python')).entry?.value).toBe(String(counts.python));
+          expect((await state.get('stored')).entry?.value).toBe(STORED);
         });
     });
   },

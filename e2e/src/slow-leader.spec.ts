@@ -43,7 +43,7 @@ it("the incident-response service triggers a view change when the leader's netwo
 it('a leader with a slow disk hands over after its term if all clients call it, which counts as no failure', async () => {
   const NODE_OPTIONS = `${process.env['NODE_OPTIONS'] ?? ''} --require "${join(__dirname, 'testing/slow-disk.cjs')}"`;
   const swarm = await Swarm.start({
-    hosts: [{ node: process.execPath, environment: { NODE_OPTIONS } }],
+    hosts: [{ environment: { NODE_OPTIONS } }],
     environment: { PHASE_TIMEOUT_MS: '1500' },
   });
   const leader = swarm.member(0);

@@ -21,7 +21,6 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
   /** Starts four members, each of which misreads the puts to one key. '' is the correct build. */
   async function start(...misread: readonly string[]): Promise<void> {
     const hosts = misread.map((key) => ({
-      node: process.execPath,
       environment: { NODE_OPTIONS, MISREAD_KEY: key },
     }));
     swarm = await Swarm.start({ engine, hosts, checkpointInterval: INTERVAL, timeouts: 'production' });

@@ -13,7 +13,8 @@ const CLASSES = [
 ];
 
 const isPublic = (member) =>
-  (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0;
+  (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0 &&
+  ts.getJSDocDeprecatedTag(member) === undefined;
 
 function publicMembersOf({ prefix, name, file }) {
   const text = readFileSync(new URL(`../../libs/sdk/client/src/${file}`, import.meta.url), 'utf8');
@@ -26,7 +27,7 @@ function publicMembersOf({ prefix, name, file }) {
 }
 
 /**
- * Returns the client's public methods and properties, such as `decide` and `state.put`. Private members are not part of
- * a release's interface.
+ * Returns the client's public methods and properties, such as `decide` and `state.put`. Private and deprecated members are
+ * not part of a release's interface.
  */
 export const clientMembers = () => [...new Set(CLASSES.flatMap(publicMembersOf))].sort();

@@ -49,7 +49,7 @@ export interface CommandOffer {
 
 type ByService<T> = Readonly<Record<string, T>>;
 
-/** The public interface of a version: everything that other programs can depend on. */
+/** The documented interface of a version, on which programs can depend. It has no hidden or deprecated names. */
 export interface Offer {
   readonly http: ByService<Readonly<Record<string, Route>>>;
   readonly nats: ByService<readonly string[]>;
@@ -64,29 +64,18 @@ export interface Offer {
   readonly errors: readonly string[];
 }
 
-const fileOf = (release: string): string => join(FOLDER, release, 'offer.json');
+/** Reads the recorded interface of the newest release. */
+export const releasedOffer = (): Offer => JSON.parse(readFileSync(join(FOLDER, 'offer.json'), 'utf8')) as Offer;
 
-/** Returns the names of all releases, oldest first. */
-export const releases = (): string[] =>
-  (JSON.parse(readFileSync(join(FOLDER, 'releases.json'), 'utf8')) as { readonly name: string }[]).map(
-    ({ name }) => name,
-  );
-
-/** Reads the recorded description of a release's public interface. */
-export const offerOf = (release: string): Offer => JSON.parse(readFileSync(fileOf(release), 'utf8')) as Offer;
-
-/** This version's public interface, compared with that of earlier releases. */
+/** This version's public interface, compared with that of the newest release. */
 export interface CurrentOffer {
   readonly offer: Offer;
-  /** For each release, in the order of `releases()`, its settings that this version rejects. */
-  readonly refused: readonly (readonly string[])[];
+  /** The release's settings that this version rejects. */
+  readonly refused: readonly string[];
 }
 
 /** Extracts this version's public interface from the sources, which takes seconds. */
 export const offeredNow = (): CurrentOffer =>
   JSON.parse(
-    execFileSync(process.execPath, [join(FOLDER, 'offered.mjs'), ...releases().map(fileOf)], {
-      encoding: 'utf8',
-      maxBuffer: 2 ** 26,
-    }),
+    execFileSync(process.execPath, [join(FOLDER, 'offered.mjs')], { encoding: 'utf8', maxBuffer: 2 ** 26 }),
   ) as CurrentOffer;

@@ -27,7 +27,6 @@ export const SPECIFICATION = 'docs/specification/';
  */
 export const NOT_ABOUT_THE_ENGINES = [
   'apps/cli/',
-  'e2e/acceptance/protocol-switch.spec.ts',
   'e2e/acceptance/quarter.spec.ts',
   'e2e/browser/approver-busy.spec.ts',
   'e2e/browser/approver-local.spec.ts',
@@ -41,12 +40,8 @@ export const NOT_ABOUT_THE_ENGINES = [
   'e2e/browser/views.spec.ts',
   'e2e/released/broker-permissions.spec.ts',
   'e2e/released/continued-actions.spec.ts',
-  'e2e/released/delegated-proposals.spec.ts',
-  'e2e/released/derived-costs.spec.ts',
-  'e2e/released/member-calls.spec.ts',
   'e2e/released/operator-threshold.spec.ts',
   'e2e/released/own-programs.spec.ts',
-  'e2e/released/ticket-log.spec.ts',
   'e2e/released/upgraded-parties.spec.ts',
   'e2e/src/actions/',
   'e2e/src/app-clients.spec.ts',

@@ -4,15 +4,7 @@ const { delimiter, dirname, join, resolve, sep } = require('node:path');
 
 /** The variables with the tests' own options. A suite sees no variable of the user's shell that this file omits. */
 const OPTIONS = [
-  ...[
-    'ATTACKED_NODES',
-    'CHAOS_MINUTES',
-    'CLIENT_OF_RELEASE',
-    'CONCORDAT_REGISTRY',
-    'CONCORDAT_SEED',
-    'FIRST',
-    'INSTALL_FROM_GIT',
-  ],
+  ...['ATTACKED_NODES', 'CHAOS_MINUTES', 'CONCORDAT_REGISTRY', 'CONCORDAT_SEED', 'FIRST', 'INSTALL_FROM_GIT'],
   ...['MUTATIONS', 'RESTART_ATTACKS', 'RESTART_ENGINES', 'RESTART_FILES', 'RESTART_KILLS', 'SEEDS'],
   ...['SHARED_INSTALLATION', 'TWINS_ROUNDS', 'TWINS_STRIDE', 'TZ', 'UPDATE_GOLDEN'],
 ];

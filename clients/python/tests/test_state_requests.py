@@ -1,13 +1,11 @@
 from __future__ import annotations
 
 import itertools
-import json
 import pickle
 import threading
 import time
 import unittest
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 from unittest import mock
 from urllib.parse import parse_qsl, urlsplit
@@ -16,8 +14,6 @@ from concordat_client import Key, StateError, Swarm, SwarmError, UnprovenError
 from concordat_client.encoding import base64url
 from concordat_client.envelope import client_name, read_envelope
 from concordat_client.epochs import Epoch
-from concordat_client.state.failures import failure_message
-from concordat_client.state.plain_messages import plain_message
 
 from .fakes import EPOCH, GENESIS, KEYS, WAIT_SECONDS, Call, Member, confirmation, three_rounds
 from .state_fakes import SIGNERS, attested, checkpoint, executing, results
@@ -94,14 +90,6 @@ class SignedRequests(TwoMembers):
             self.swarm().state.put("a", "1")
         self.assertEqual((raised.exception.reason, raised.exception.params), ("no_such_lease", {"lease": 7}))
         self.assertEqual(raised.exception.details["message"], raised.exception.message)
-
-    def test_error_messages_are_reworded_as_in_the_typescript_client(self) -> None:
-        path = Path(__file__).resolve().parents[3] / "libs/features/shared-state/src/testing/plain-messages.json"
-        for example in json.loads(path.read_text(encoding="utf-8")):
-            self.assertEqual(plain_message(example["error"], example["signed"]), example["plain"])
-            self.assertEqual(failure_message(example), example["plain"])
-        partial = "ticket 3 has the resource\n"
-        self.assertEqual(plain_message("RESOURCE_BUSY", partial), partial)
 
     def test_a_null_result_is_an_unknown_outcome(self) -> None:
         self.first.answer = executing(lambda _: None)

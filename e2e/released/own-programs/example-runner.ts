@@ -8,7 +8,6 @@ import { EmptyFolder, ROOT } from '../../installed/empty-folder';
 import { ensuredPython } from '../../src/testing/ensured';
 import { LocalUp } from '../../src/testing/local-up';
 import { GENEROUS_TIMEOUTS } from '../../src/testing/timeouts';
-import type { Check } from './checks';
 import type { Example } from './examples';
 
 const run = promisify(execFile);
@@ -30,47 +29,35 @@ function checkOutput(code: string, output: string): void {
 
 /** Runs programs as their reader would: each in a new directory, with a local swarm and the client's package. */
 export class ExampleRunner {
-  /** The releases have many examples in common, which run only once. */
-  private readonly failures = new Map<string, string | undefined>();
   private readonly python = ensuredPython().command;
 
-  private constructor(
-    private readonly client: string,
-    private readonly parent: string,
-  ) {}
+  private constructor(private readonly parent: string) {}
 
-  /** `client` is the built checkout whose clients and swarm the programs use. */
-  static async create(client: string): Promise<ExampleRunner> {
+  static async create(): Promise<ExampleRunner> {
     const folder = await new EmptyFolder().install(...PACKAGES);
     const target = folder.file('node_modules/@concordat/client');
     mkdirSync(target, { recursive: true });
-    const script = pathToFileURL(join(client, 'scripts/packages/client.mjs')).href;
+    const script = pathToFileURL(join(ROOT, 'scripts/packages/client.mjs')).href;
     const task = `import(${JSON.stringify(script)}).then(({ stageClient }) => stageClient(${JSON.stringify(target)}))`;
-    await run(process.execPath, ['-e', task], { cwd: client });
-    return new ExampleRunner(client, folder.path);
+    await run(process.execPath, ['-e', task], { cwd: ROOT });
+    return new ExampleRunner(folder.path);
   }
 
-  /** An example passes if it exits with 0, and prints what its comments state. */
-  async check(example: Example): Promise<Check> {
-    const content = JSON.stringify({ ...example, name: undefined });
-    if (!this.failures.has(content)) this.failures.set(content, await this.run(example).then(() => undefined, String));
-    return { name: example.name, failure: this.failures.get(content) };
-  }
-
-  private async run({ code, isPython, files, commands }: Example): Promise<void> {
+  /** Rejects unless the example exits with 0, and prints what its comments state. */
+  async run({ code, isPython, files, commands }: Example): Promise<void> {
     const cwd = mkdtempSync(join(this.parent, 'example-'));
-    const cli = join(this.client, 'dist/apps/cli/main.cjs');
+    const cli = join(ROOT, 'dist/apps/cli/main.cjs');
     const env = {
       ...process.env,
       ...GENEROUS_TIMEOUTS,
       HOME: cwd,
       PATH: [process.env['PATH'], join(ROOT, 'node_modules/.bin')].join(delimiter),
-      PYTHONPATH: join(this.client, 'clients/python'),
+      PYTHONPATH: join(ROOT, 'clients/python'),
     };
     const options = { cwd, env, timeout: PROGRAM_MS };
     const shell = (line: string) =>
       run('sh', ['-c', `concordat() { "$0" "${cli}" "$@"; }; ${line}`, process.execPath], options);
-    copyFileSync(join(this.client, 'dist/verifier/concordat-verifier.mjs'), join(cwd, 'concordat-verifier.mjs'));
+    copyFileSync(join(ROOT, 'dist/verifier/concordat-verifier.mjs'), join(cwd, 'concordat-verifier.mjs'));
     for (const [name, text] of Object.entries(files)) {
       writeFileSync(join(cwd, name), text);
       if (name.endsWith('.mts')) writeFileSync(join(cwd, name.replace(/ts$/, 'js')), asJavaScript(text));

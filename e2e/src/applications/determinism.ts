@@ -23,10 +23,10 @@ const FUNCTIONS = Object.entries(FAULTY_APPS).flatMap(([app, functions]) =>
   Object.entries(functions).map(([name, { outcome }]) => ({ app, name, outcome })),
 );
 
-/** The members of an earlier release, which take the first places in the swarm. */
+/** An earlier release, whose members take the first two places in the swarm. */
 interface Released {
   readonly protocol: number;
-  readonly members: () => readonly { readonly version: string; readonly node: string; readonly program: string }[];
+  readonly program: () => string;
 }
 
 /** Defines the tests that members on different hosts compute the same results for faulty applications. */
@@ -34,7 +34,6 @@ export function testDeterminism(engine: EngineName, released?: Released): void {
   /** The state digests that members have signed, by sequence. */
   const checkpoints = new Map<number, { readonly senders: Set<number>; readonly digests: Set<string> }>();
   const largestSizes = new Map<string, number>();
-  let older: ReturnType<Released['members']>;
   let swarm: Swarm;
   let bus: NatsBus;
   let client: SwarmClient;
@@ -89,12 +88,10 @@ export function testDeterminism(engine: EngineName, released?: Released): void {
   }
 
   beforeAll(async () => {
-    older = released?.members() ?? [];
     const hosts = HOSTS.map(({ zone, locale }, index) => {
       const language = `${locale.replace('-', '_')}.UTF-8`;
       return {
-        node: process.execPath,
-        ...older[index],
+        ...(released !== undefined && index < 2 && { program: released.program() }),
         environment: { TZ: zone, LANG: language, LC_ALL: language },
       };
     });
@@ -127,8 +124,7 @@ export function testDeterminism(engine: EngineName, released?: Released): void {
 
   it('really run with these settings', () => {
     for (const [index, { zone, locale }] of HOSTS.entries()) {
-      const major = parseInt(older[index]?.version ?? process.versions.node);
-      expect(swarm.member(index).log()).toContain(`runtime ${major} ${zone} ${locale}\n`);
+      expect(swarm.member(index).log()).toContain(`runtime ${zone} ${locale}\n`);
     }
   });
 

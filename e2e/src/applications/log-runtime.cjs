@@ -1,4 +1,4 @@
-// Preload with `node --require`. Logs the major version, time zone and locale that the process really uses.
+// Preload with `node --require`. Logs the time zone and locale that the process really uses.
 const { timeZone, locale } = new Intl.DateTimeFormat().resolvedOptions();
 
-process.stdout.write(`runtime ${parseInt(process.versions.node)} ${timeZone} ${locale}\n`);
+process.stdout.write(`runtime ${timeZone} ${locale}\n`);

@@ -61,9 +61,8 @@ export interface SwarmOptions {
   readonly protocol?: number;
   /** The program that the members run. Default: the build under test. */
   readonly program?: string;
-  /** The Node.js binary, program and additional environment of each member. Default: those of the test. */
+  /** The program and additional environment of each member. Default: those of the test. */
   readonly hosts?: readonly {
-    readonly node: string;
     readonly program?: string;
     readonly environment: Readonly<Record<string, string>>;
   }[];
@@ -104,8 +103,6 @@ const sharingKey = (table: EpochTable, keys: readonly StoredKey[]): EpochTable =
 export class MemberProcess {
   /** The signal or exit code of each exit that the test did not request. */
   readonly unexpectedExits: string[] = [];
-  /** The Node.js binary for the next start. */
-  node = process.execPath;
   private child: ChildProcess | undefined;
   private asked = false;
 
@@ -140,7 +137,7 @@ export class MemberProcess {
   start(more: Readonly<Record<string, string>> = {}): void {
     this.environment = { ...this.environment, ...more };
     const log = openSync(join(this.folder, 'member.log'), 'a');
-    this.child = spawn(this.node, [this.program], {
+    this.child = spawn(process.execPath, [this.program], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...this.environment },
     });
@@ -323,7 +320,6 @@ export class Swarm {
       await swarm.make(name, { NATS_URL: options.natsUrls?.[index] ?? nats.url });
     for (const [index, member] of swarm.members.entries()) {
       const host = options.hosts?.[index];
-      if (host !== undefined) member.node = host.node;
       member.install(host?.program ?? options.program);
       member.start(host?.environment);
     }

@@ -12,7 +12,6 @@ const MEASURED_MS = 100_000;
 const AROUND_MS = { before: 250, after: 1_250 };
 const TERM_MS = 5_000;
 const HOST = {
-  node: process.execPath,
   program: join(ROOT, 'tools/bench/swarm/attacked/faulty-member.cjs'),
   environment: { BENCH_FAULTS: JSON.stringify({ findsLeadersSlow: true }) },
 };

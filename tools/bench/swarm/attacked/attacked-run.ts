@@ -77,7 +77,6 @@ export class AttackedRun {
     // The link costs CPU time and delay, so the baseline has it too.
     const link = await openFilteringLink(broker.url, this.duringAttack(filter ?? (() => 0)));
     const faulty = {
-      node: process.execPath,
       // With long timeouts, the faulty member does not give up its own view.
       environment: {
         ...GENEROUS_TIMEOUTS,
