@@ -27,7 +27,6 @@ const CERTIFIED = `${CONNECTED}
 
 /** The first note that matches a block applies. A block without a note must run as it stands. */
 export const NOTES: readonly Note[] = [
-  { page: 'docs/agents.md', contains: 'sendToExecutor', fragment: "needs a policy and the reader's executor" },
   { page: 'docs/api.md', contains: 'await swarm.call', before: CONNECTED },
   { page: 'docs/api.md', before: 'from concordat_client import Swarm\nswarm = Swarm(context=".concordat/local")' },
   { page: 'docs/applications.md', contains: 'add({ by }', file: 'counter.mjs' },
@@ -39,9 +38,7 @@ export const NOTES: readonly Note[] = [
   { page: 'docs/approvals.md', contains: 'def pay_refund', fragment: 'a signature without a body' },
   { page: 'docs/extending.md', fragment: "a part of Concordat's own sources" },
   { page: 'docs/frameworks.md', fragment: "needs the reader's model and tool" },
-  { page: 'docs/operating/access.md', fragment: "needs the addresses and certificates of a party's members" },
+  { page: 'docs/nestjs.md', fragment: 'needs a NestJS project, as in e2e/installed/nestjs.spec.ts' },
+  { page: 'docs/unit-tests.md', fragment: 'needs a test runner, as in e2e/installed/test-swarm.spec.ts' },
   { page: 'docs/verifying.md', contains: 'verifyDecisionText', before: CERTIFIED },
-  { page: 'docs/verifying.md', fragment: 'a formula, which uses no client' },
-  { page: 'clients/python/README.md', contains: 'payer.json', fragment: "needs a policy and the executor's key" },
-  { page: 'clients/python/README.md', contains: 'watch("deploy/"', fragment: 'a function that never returns' },
 ];
