@@ -122,7 +122,8 @@ describe('the clients of four parties', () => {
     await expect(delta.run(use('payer'))).rejects.toThrow('quota');
     await delta.run('concordat party update payer --quota keys=default', use('payer'), 'concordat party revoke payer');
     await expect(delta.run(use('payer'))).rejects.toThrow('revoked');
-    expect(await delta.run('concordat party free payer')).toContain('1 keys');
+    expect(await delta.run('concordat party free payer')).toContain('Kept 1 shared keys');
+    expect(await alpha.run('concordat state get plan')).toContain('ready');
     delta.start('concordat run');
     await settled(delta);
   });

@@ -179,7 +179,9 @@ describe('a restricted agent whose key is replaced', () => {
     });
     expect(await beta.run('concordat client list')).toMatch(/alpha\/payer\W+active, expires soon/);
     await until('the problem', async () => (await alpha.run('concordat status')).includes('expires within 7 days'));
-    expect(await alpha.run('concordat party revoke payer', 'concordat party free payer')).toContain('2 keys');
+    expect(await alpha.run('concordat party revoke payer', 'concordat party free payer --delete-shared')).toContain(
+      '2 keys',
+    );
     await expect(alpha.run('concordat party replace-key payer --out last')).rejects.toThrow('were freed');
   });
 });

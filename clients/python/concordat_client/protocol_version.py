@@ -59,6 +59,7 @@ ProtocolFeature = Literal[
     "idle_state_digests",
     "long_terms",
     "ticket_times",
+    "kept_shared_keys",
 ]
 FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "fast_path": 2,
@@ -113,6 +114,7 @@ FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "idle_state_digests": 6,
     "long_terms": 6,
     "ticket_times": 6,
+    "kept_shared_keys": 7,
 }
 # end of features
 

@@ -123,7 +123,14 @@ export const ADMITTED_CLIENTS = [
     'frees-other-leases': [FREE, 'lease?.owner !== this.client.id', 'false'],
   }),
   ...killedBy(FREE, 'keeps a key that the client may no longer write', {
-    'frees-protected-key': [FREE, "return 'kept_keys';", ';'],
+    'frees-protected-key': [FREE, ' && namespaces.refusal(this.client, key) === undefined', ''],
+  }),
+  ...killedBy(FREE, "keeps its shared keys unchanged, and counts them against its party's share", {
+    'frees-shared-keys': [`${CLIENTS}/client-handler`, 'areDeleted: deletesShared', 'areDeleted: true'],
+    'frees-into-pool': [`${CLIENTS}/client-handler`, 'heir: admissionsAccount(client.party)', "heir: ''"],
+  }),
+  ...killedBy(FREE, 'lets one operator delete shared keys only if the operators have begun with that', {
+    'shared-keys-freed-by-one-operator': [`${CLIENTS}/client-handler`, '? client?.freeing_shared', '? client?.freeing'],
   }),
   ...killedBy(FREE, 'keeps exactly the tickets that may have run, or have a rejection', {
     'frees-done-ticket': [`${STATE}/tickets/ticket-handler`, '!isReplaceable(ticket, time)', 'registry.open.has(id)'],
@@ -145,7 +152,7 @@ export const ADMITTED_CLIENTS = [
     'any-signer-proposes': ['consensus/ledger', '!this.permits(envelope)) return', 'false) return'],
   }),
   ...killedBy(LEDGER, 'one operator can continue to free a client only after the operators have begun', {
-    'freed-by-one-operator': [`${CLIENTS}/client-handler`, ' && this.get(request.id)?.freeing === true', ''],
+    'freed-by-one-operator': [`${CLIENTS}/client-handler`, ': client?.freeing)', ': true)'],
   }),
   ...killedBy(ISOLATION, 'cannot be used up by a client', {
     'work-unlimited': [`${STATE}/work-limit`, '[shared, own]', '[shared]'],

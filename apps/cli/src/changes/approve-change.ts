@@ -87,10 +87,11 @@ async function hasStarted(swarm: StateClient, epoch: number, timeoutMs: number):
 export function leftToFree(
   change: OperatorChange,
   outcome: ApprovalOutcome,
-): { readonly id: string; readonly after: string } | undefined {
+): { readonly id: string; readonly after: string; readonly deleteShared: boolean } | undefined {
   if (change.kind !== 'state' || change.request.op !== 'free_client' || outcome.status !== 'applied') return undefined;
   const { next } = outcome.result as ClientOutcomes['free_client'];
-  return next === null ? undefined : { id: String(change.request['id']), after: next };
+  const { id, delete_shared: deleteShared } = change.request;
+  return next === null ? undefined : { id: String(id), after: next, deleteShared: deleteShared === true };
 }
 
 /** Deletes the remaining data after an applied removal. Rejects with a CliError after a restore, which needs its file. */
@@ -128,7 +129,8 @@ export function approveChange(source: ChangeSource, options: ApprovalOptions, se
     const outcome = await swarm.changes.approve(change, { timeoutMs, lifeMs, force });
     warnOfQuorum(outcome, session);
     const rest = leftToFree(change, outcome);
-    if (rest !== undefined) await swarm.clients.free(rest.id, { after: rest.after, timeoutMs });
+    if (rest !== undefined)
+      await swarm.clients.free(rest.id, { after: rest.after, deleteShared: rest.deleteShared, timeoutMs });
     if (outcome.status === 'applied') await finishAppChange(swarm, change, timeoutMs);
     return settle(swarm, outcome, options);
   });

@@ -39,7 +39,8 @@ function requestSummary(request: StateChange['request'], names: ClientNames): st
   if (op === 'revoke_client') return `revoke the client ${clientText(String(id), names)} permanently`;
   if (op === 'replace_client_key')
     return `replace the key of ${clientText(String(id), names)} by the key ${cellText(key)}`;
-  if (op === 'free_client') return `remove the keys, leases and unstarted tickets of ${clientText(String(id), names)}`;
+  if (op === 'free_client')
+    return `remove the ${request['delete_shared'] === false ? 'private' : 'private and shared'} keys, leases and unstarted tickets of ${clientText(String(id), names)}`;
   if (op === 'finish' && request['early'] === true)
     return `settle ticket ${cellText(ticket)} before its receipt expires`;
   if (op === 'set_share') return shareText(request as SetShare);

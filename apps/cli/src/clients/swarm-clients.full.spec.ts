@@ -1,3 +1,4 @@
+import { signatureSuite } from '@concordat/crypto';
 import { CLIENT_BOUNDS } from '@concordat/shared-state';
 import { LoneMember } from '@concordat/tooling/testing';
 
@@ -21,6 +22,24 @@ describe('the client library for admitted clients', () => {
     await clients.revoke(id);
     expect(await clients.free(id)).toMatchObject({ keys: 12_000, kept_keys: 0 });
     expect(member.state.usage.keys).toBe(0);
+  });
+
+  it.each([6, 7])('deletes a shared key in protocol %i only with deleteShared', async (protocol) => {
+    const member = new LoneMember(protocol);
+    const { clients, state } = member.operator;
+    const revokedWriterOf = async (name: string): Promise<string> => {
+      const keys = signatureSuite('ed25519').generate();
+      const { id } = await member.admit(name, 'proposer', keys);
+      await member.client(keys.privateKey).state.put(name, 'shared');
+      return (await clients.revoke(id)).id;
+    };
+    const outcome = await clients.free(await revokedWriterOf('kept')).then(JSON.stringify, String);
+    expect(outcome).toContain(protocol === 6 ? 'pass --delete-shared' : '"kept_keys":1');
+    await clients.free(await revokedWriterOf('deleted'), { deleteShared: true });
+    expect([await state.get('kept'), await state.get('deleted')]).toMatchObject([
+      { entry: { value: 'shared' } },
+      { entry: null },
+    ]);
   });
 
   it('says that a swarm of protocol 3 must be upgraded', async () => {

@@ -39,7 +39,7 @@ export const PARTY_HELP: Readonly<Record<string, CommandHelp>> = {
         },
         free: {
           summary: 'Delete what a revoked client holds',
-          examples: { "Delete an agent's keys and leases.": 'concordat party free planner' },
+          examples: { "Delete an agent's leases and private data.": 'concordat party free planner' },
         },
       },
       'Change the parties': {

@@ -70,6 +70,7 @@ const FEATURES_BY_PROTOCOL = {
     'withdrawableInvitations',
   ],
   6: ['attestationGroups', 'delegatedProposals', 'earlierRejections', 'idleStateDigests', 'longTerms', 'ticketTimes'],
+  7: ['keptSharedKeys'],
 };
 
 it('each feature keeps its first protocol', () => {

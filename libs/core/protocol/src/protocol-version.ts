@@ -120,6 +120,9 @@ export const FIRST_PROTOCOL = {
   longTerms: 6,
   /** A ticket has the time of each vote, and of its end (Spec §15.4). */
   ticketTimes: 6,
+
+  /** Freeing a client keeps its keys outside its own prefix, unless the request says otherwise (Spec §17.5). */
+  keptSharedKeys: 7,
 } as const;
 
 /** The name of a feature that older protocols lack. */

@@ -190,6 +190,20 @@ export class Keys {
     history.record('put', storageKey.slice(1), head, value);
   }
 
+  /** Counts a stored key against another account. Its value and revisions stay, so watchers see no change. */
+  reassign(storageKey: Uint8Array, stored: Uint8Array, account: Account): void {
+    const { store } = this.parts;
+    const { lease } = decodeEntryHead(stored);
+    const before = accountOfEntry(stored);
+    const entry = stored.slice(0, entryLength(stored));
+    const suffix = accountSuffix(account);
+    store.accounts.add(before, 'keys', -1);
+    store.accounts.add(before, 'bytes', -keyBytes(storageKey, stored.length, lease));
+    store.accounts.add(account, 'keys', 1);
+    store.accounts.add(account, 'bytes', keyBytes(storageKey, entry.length + suffix.length, lease));
+    store.setParts(storageKey, [entry, suffix], stored);
+  }
+
   /** Seeks to each range of the scope, so the work does not depend on the number of hidden keys. */
   private *entriesIn(scope: Scope, prefix: string, after: string): Generator<readonly [Uint8Array, Uint8Array]> {
     const all = storageKeyOf('key', prefix);

@@ -216,7 +216,7 @@ function submit(file: string, options: SubmitOptions, session: Session): Promise
       throw new CliError(
         EXIT.pending,
         'NOT_FINISHED',
-        `the change is applied, but the client is not completely freed: one operator must continue with \`concordat client free --after=${rest.after} -- ${rest.id}\`.`,
+        `the change is applied, but the client is not completely freed: one operator must continue with \`concordat client free --after=${rest.after}${rest.deleteShared ? ' --delete-shared' : ''} -- ${rest.id}\`.`,
       );
     if (outcome.status === 'applied') await finishAppChange(swarm, request.change, timeoutMs);
     return printApplied(await settle(swarm, outcome, options), {}, session);

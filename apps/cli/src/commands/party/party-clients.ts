@@ -28,6 +28,7 @@ import {
 import { type Command, Option } from 'commander';
 import { otherKeysWarning, revocationWarnings } from '../../clients/after-revocation';
 import { type Output } from '../../output/output';
+import { deleteSharedOption } from '../../arguments/delete-shared';
 import { type Session } from '../../session';
 import { type NamedClient, type Report, runForClient, splitName } from './client-command';
 import { type SponsorOptions, sponsorOptions, type TermOptions, termOptions, updateIn } from './client-options';
@@ -40,6 +41,7 @@ interface ClientOptions extends SponsorOptions, TermOptions {
   readonly request?: string;
   readonly withToken?: boolean;
   readonly withNkey?: boolean;
+  readonly deleteShared?: boolean;
 }
 
 type RequestOptions = Readonly<Record<'genesis' | 'key', string>>;
@@ -109,8 +111,8 @@ export function registerRevocations(party: Command, session: Session): void {
   command(
     'free',
     free,
-    'Delete the keys, leases and tickets of a revoked client, except tickets that may have run or were rejected. If a new client has taken the name, pass the old client id. Needs a quorum.',
-  );
+    "Delete a revoked client's leases, its keys below ~ID/, and its tickets, except those that may have run or were rejected. If a new client has taken the name, pass the old client id. Needs a quorum.",
+  ).addOption(deleteSharedOption());
 }
 
 async function warnIfOpen(
@@ -230,13 +232,13 @@ async function revoke(client: NamedClient, _options: ClientOptions, output: Outp
   return { ...result, lines };
 }
 
-async function free({ sponsor, name, fullName }: NamedClient): Promise<Report> {
-  const freed = await freeClient(sponsor, name);
+async function free({ sponsor, name, fullName }: NamedClient, { deleteShared }: ClientOptions): Promise<Report> {
+  const freed = await freeClient(sponsor, name, deleteShared);
   const lines = [
     `Freed ${fullName}: ${freed.keys} keys, ${freed.leases} leases and ${freed.tickets} tickets.`,
     ...(freed.kept_keys + freed.kept_tickets === 0
       ? []
-      : [`Kept ${freed.kept_keys} keys, and ${freed.kept_tickets} tickets that may have run or were rejected.`]),
+      : [`Kept ${freed.kept_keys} shared keys, and ${freed.kept_tickets} tickets that may have run or were rejected.`]),
   ];
   return { ...freed, lines };
 }

@@ -14,6 +14,7 @@ import { timeText } from '../../changes/change-text';
 import { CLIENT_FORMS, ClientArguments, isFullName, unknownClient } from '../../clients/client-arguments';
 import { useText } from '../../clients/quota-text';
 import { roomFields } from '../../clients/room-text';
+import { deleteSharedOption } from '../../arguments/delete-shared';
 import { type Session } from '../../session';
 import { operatorOptions, stateOptions, type StateOptions, withRead, withWrite } from '../../state/connection';
 
@@ -23,6 +24,7 @@ interface ListOptions extends StateOptions {
 
 interface FreeOptions extends StateOptions {
   readonly after?: string;
+  readonly deleteShared?: boolean;
 }
 
 /** Registers the `concordat client` commands that apply to the clients of any party. */
@@ -50,10 +52,11 @@ export function registerClient(client: Command, session: Session): void {
   operatorOptions(
     client
       .command('free')
-      .option('--after <cursor>', 'continue at the position that `concordat operator change submit` printed'),
+      .option('--after <cursor>', 'continue at the position that `concordat operator change submit` printed')
+      .addOption(deleteSharedOption()),
   )
     .description(
-      'Remove what a revoked client holds, except tickets that may have run or were rejected. Requires an operator key.',
+      'Remove what a revoked client holds, except shared keys, and tickets that may have run or were rejected. Requires an operator key.',
     )
     .argument('<client>', CLIENT_FORMS)
     .action(
@@ -173,9 +176,14 @@ async function revoke(text: string, options: StateOptions, session: Session): Pr
 }
 
 async function free(text: string, options: FreeOptions, session: Session): Promise<ExitCode> {
-  const { after, timeoutMs } = options;
+  const { after, deleteShared, timeoutMs } = options;
   const id = await new ClientArguments(options, session, 'operator').id(text, 'client', 'refer');
-  const freed = await withWrite(options, session, ({ clients }) => clients.free(id, { after, timeoutMs }), 'operator');
+  const freed = await withWrite(
+    options,
+    session,
+    ({ clients }) => clients.free(id, { after, deleteShared, timeoutMs }),
+    'operator',
+  );
   session.output.result({ id, ...freed }, () =>
     renderFields([
       ['keys removed', freed.keys],

@@ -6,7 +6,7 @@ import type { Holdings } from './types';
 
 /**
  * The name under which items count towards a quota: the id of an admitted client, `@party` for a party's callers without
- * a key, `#party` for its client records, or `POOL_ACCOUNT`.
+ * a key, `#party` for its client records and the keys of its freed clients, or `POOL_ACCOUNT`.
  */
 export type Account = string;
 /** The pool has no stored balance. It holds whatever no other account holds, including all data of older protocols. */

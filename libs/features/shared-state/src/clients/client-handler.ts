@@ -1,8 +1,9 @@
-import type { EpochTable } from '@concordat/protocol';
+import { type EpochTable, supports } from '@concordat/protocol';
 import { bytesOf } from '../callers';
 import type { Caller } from '../namespaces';
 import type { StateOperation } from '../requests';
 import { fail, isFailure, type Failure } from '../results';
+import { admissionsAccount } from './accounts';
 import { Admissions, unknownClient } from './admissions';
 import { ClientAccess } from './client-access';
 import { withClientIds } from './client-ids';
@@ -116,7 +117,9 @@ export class ClientHandler implements ClientsView {
 
   /** Returns true if the request continues one that the operators have approved. */
   isContinuation(request: StateOperation): boolean {
-    return request.op === 'free_client' && this.get(request.id)?.freeing === true;
+    if (request.op !== 'free_client') return false;
+    const client = this.get(request.id);
+    return (request.delete_shared === true ? client?.freeing_shared : client?.freeing) === true;
   }
 
   endBatch(): void {
@@ -196,14 +199,21 @@ export class ClientHandler implements ClientsView {
     return client;
   }
 
-  private free(caller: Caller, { id, after }: RequestOf<'free_client'>, time: number): object {
+  private free(caller: Caller, request: RequestOf<'free_client'>, time: number): object {
+    const { id, after, delete_shared: deletesShared = false } = request;
     const client = this.freeable(caller, id);
     if (isFailure(client)) return client;
-    const freed = new ClientCleanup(this.holders(), id, time).run(after === undefined ? undefined : bytesOf(after));
+    const { registry, basis } = this.parts;
+    // The keys stay in the party's share. Otherwise a party could fill the pool by freeing one client after another.
+    const shared = supports(basis().committee.table, 'keptSharedKeys')
+      ? { areDeleted: deletesShared, heir: admissionsAccount(client.party) }
+      : { areDeleted: true, heir: undefined };
+    const cleanup = new ClientCleanup(this.holders(), id, shared, time);
+    const freed = cleanup.run(after === undefined ? undefined : bytesOf(after));
     if (client.state === 'freed') return freed;
-    const { registry } = this.parts;
     if (freed.next === null) registry.write({ ...client, state: 'freed' });
-    else if (caller.isOperator && client.freeing !== true) registry.write({ ...client, freeing: true });
+    else if (caller.isOperator && !this.isContinuation(request))
+      registry.write({ ...client, freeing: true, ...(deletesShared && { freeing_shared: true }) });
     return freed;
   }
 

@@ -5,6 +5,7 @@ import type { Lease } from '../leases';
 import type { Caller } from '../namespaces';
 import type { Parts } from '../parts';
 import type { TicketHandler } from '../tickets/ticket-handler';
+import type { Account } from './accounts';
 import { CLIENT_BOUNDS, type ClientOutcomes, type Freed } from './types';
 
 /** The components that hold a client's items. */
@@ -12,6 +13,13 @@ export interface HoldingParts extends Pick<Parts, 'store' | 'leases' | 'namespac
   readonly keys: Keys;
   readonly tickets: TicketHandler;
   readonly endLease: (lease: Lease) => void;
+}
+
+/** What happens to the keys that a client wrote last outside its own prefix. */
+export interface SharedKeys {
+  readonly areDeleted: boolean;
+  /** The account that takes over the keys that stay. Before protocol 7, they stay in the client's account. */
+  readonly heir: Account | undefined;
 }
 
 /** The key spaces that are searched, in order. A ticket that is revoked in `open` is then deleted in `dropping`. */
@@ -29,6 +37,7 @@ export class ClientCleanup {
   constructor(
     private readonly parts: HoldingParts,
     id: string,
+    private readonly shared: SharedKeys,
     private readonly time: number,
   ) {
     this.client = { id, isOperator: false };
@@ -75,13 +84,21 @@ export class ClientCleanup {
   }
 
   private freeKey(storageKey: Uint8Array, stored: Uint8Array): keyof Freed | undefined {
-    if (accountOfEntry(stored) !== this.client.id && !startsWith(storageKey, this.ownPrefix)) return undefined;
+    const isPrivate = startsWith(storageKey, this.ownPrefix);
+    if (accountOfEntry(stored) !== this.client.id && !isPrivate) return undefined;
     const { store, keys, namespaces } = this.parts;
+    const { areDeleted, heir } = this.shared;
     const key = utf8Text(storageKey.subarray(1));
     // A party must not delete a key that the operators have since protected from this client.
-    if (namespaces.refusal(this.client, key) !== undefined) return 'kept_keys';
-    store.revision++;
-    keys.apply(keys.plan({ key }));
-    return 'keys';
+    if (isPrivate || (areDeleted && namespaces.refusal(this.client, key) === undefined)) {
+      store.revision++;
+      keys.apply(keys.plan({ key }));
+      return 'keys';
+    }
+    if (heir !== undefined) {
+      store.revision++;
+      keys.reassign(storageKey, stored, heir);
+    }
+    return 'kept_keys';
   }
 }

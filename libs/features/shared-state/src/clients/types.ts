@@ -59,6 +59,8 @@ export interface AdmittedClient {
   readonly state: 'admitted' | 'revoked' | 'freed';
   /** Present if the operators have begun to free the client. One operator can then continue alone. */
   readonly freeing?: true;
+  /** Present if they have begun with `delete_shared`. Only then can one operator continue with it. */
+  readonly freeing_shared?: true;
   /** The revision of the last change to this record, or of a passkey's last vote. */
   readonly revision: number;
 }
@@ -131,8 +133,8 @@ export type ClientOperation =
   | ({ readonly op: 'invite_person' } & Invitee)
   | ({ readonly op: 'withdraw_invitations' } & Invitee)
   | { readonly op: 'revoke_client'; readonly id: string }
-  /** `after` is the `next` of the previous result. */
-  | { readonly op: 'free_client'; readonly id: string; readonly after?: string }
+  /** `after` is the `next` of the previous result. `delete_shared` also deletes keys outside the client's prefix. */
+  | { readonly op: 'free_client'; readonly id: string; readonly after?: string; readonly delete_shared?: boolean }
   /** Each item is a client id or a full name. */
   | { readonly op: 'get_clients'; readonly clients: readonly string[] }
   /** Lists the clients that are not freed, by party and name. `after` is the `next` of the previous result. */

@@ -51,6 +51,7 @@ export const CLIENT_OPERATIONS = {
   free_client: {
     ...BY_PARTY,
     shape: [{ id: clientIdText }, { after: base64Url }],
+    added: { 7: { delete_shared: flag } },
     onFullDisk: 'accept',
     audited: 'request',
     inChangeSince: 4,

@@ -62,6 +62,7 @@ describe('the table of state operations', () => {
     ['readPermissions', 'set_namespace', 'readers'],
     ['earlySettlement', 'finish', 'early'],
     ['idempotencyKeys', 'call_app', 'idempotency_key'],
+    ['keptSharedKeys', 'free_client', 'delete_shared'],
     ['keyRecords', 'set_policy', 'remember_ms'],
     ['ownershipByParty', 'set_access', 'owners_by_party'],
     ['sandboxVersions', 'deploy_app', 'sandbox'],

@@ -163,10 +163,14 @@ export async function updateClient(
 }
 
 /** Removes what a revoked client holds, which needs a quorum. An id selects a client whose name was taken again. */
-export async function freeClient(sponsor: Sponsor, nameOrId: string): Promise<Freed & { readonly id: string }> {
+export async function freeClient(
+  sponsor: Sponsor,
+  nameOrId: string,
+  deleteShared = false,
+): Promise<Freed & { readonly id: string }> {
   const id = CLIENT_ID.test(nameOrId) ? nameOrId : (await currentClient(sponsor, nameOrId))?.id;
   if (id === undefined) throw unknownClient(sponsor, nameOrId);
-  const freed = await sponsor.swarm.call((clients, limits) => clients.free(id, limits));
+  const freed = await sponsor.swarm.call((clients, limits) => clients.free(id, { ...limits, deleteShared }));
   // A client that the operators have revoked keeps its nkey while the party's member is down.
   const record = sponsor.store?.records().find((each) => clientIdIn(each) === id);
   if (record !== undefined && (record.revoked !== true || hasCredentials(sponsor.folder, record.admission.name)))

@@ -36,6 +36,10 @@ const client = named(
     expires_at: whole.nullable().describe('In milliseconds since 1970.'),
     state: openEnum(['admitted', 'revoked', 'freed']),
     freeing: z.literal(true).exactOptional().describe('Present if one operator may continue to free the client.'),
+    freeing_shared: z
+      .literal(true)
+      .exactOptional()
+      .describe('Present if that operator may also delete its shared keys.'),
     revision: whole,
   }),
 );

@@ -13,7 +13,8 @@ import {
 } from '@concordat/shared-state';
 import { checkOptions } from '../options/check-options';
 import { callOptionsOf, order, type Outcome } from '../state/channel';
-import { checkProtocol, type Requirement } from '../state/protocol-check';
+import { checkProtocol, hasFeature, type Requirement } from '../state/protocol-check';
+import { StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
 
@@ -151,16 +152,25 @@ export class SwarmClients {
   }
 
   /**
-   * Removes what a revoked client holds, except tickets that may have run. Requires the same key as `revoke`. It works
+   * Removes what a revoked client holds, except tickets that may have run. Keys outside its prefix `~ID/` stay, and count
+   * against its party. `deleteShared` also deletes those that it wrote last. Before protocol 7, members always delete
+   * them, so a client that holds keys needs `deleteShared`. Requires the same key as `revoke`. It works
    * in steps, each with its own timeout. If a step fails, repeat the call. An operator threshold applies only to
    * the first step, and `after` continues from the `next` in the result of that change.
    */
-  async free(id: string, options: CallOptions & { readonly after?: string | undefined } = {}): Promise<Freed> {
+  async free(
+    id: string,
+    options: CallOptions & { readonly after?: string | undefined; readonly deleteShared?: boolean | undefined } = {},
+  ): Promise<Freed> {
     checkOptions('clients.free', options);
     const total = { keys: 0, leases: 0, tickets: 0, kept_keys: 0, kept_tickets: 0 };
+    const { deleteShared = false } = options;
     let { after } = options;
+    const hasChoice = await hasFeature(this.parts, 'keptSharedKeys', options);
+    if (!hasChoice && !deleteShared && after === undefined) await this.requireNoKeys(id, callOptionsOf(options));
+    const choice = hasChoice && { delete_shared: deleteShared };
     do {
-      const step = await this.order({ op: 'free_client', id, after }, options);
+      const step = await this.order({ op: 'free_client', id, after, ...choice }, options);
       for (const name of Object.keys(total) as (keyof Freed)[]) total[name] += step[name];
       after = step.next ?? undefined;
     } while (after !== undefined);
@@ -185,6 +195,16 @@ export class SwarmClients {
     checkOptions('clients.setAccess', options);
     if (rules.owners_by_party !== undefined) await checkProtocol(this.parts, OWNERSHIP, options);
     return this.order({ ...rules, op: 'set_access' }, options);
+  }
+
+  /** Members report only how many keys a client wrote last, so any of them may be shared. */
+  private async requireNoKeys(id: string, options: CallOptions): Promise<void> {
+    const [report] = (await this.quotas({ client: id }, options)).quotas;
+    if (report === undefined || report.used.keys === 0) return;
+    throw new StateError(
+      'CHANGE_REFUSED',
+      `nothing was freed, because ${report.holder} was the last writer of ${report.used.keys} keys, and before protocol 7 members delete them all, also shared ones. To keep those outside ~${id}/, run \`concordat member upgrade\` first. To delete them, pass --delete-shared, or deleteShared: true in a program`,
+    );
   }
 
   private async order<Op extends keyof ClientOutcomes>(

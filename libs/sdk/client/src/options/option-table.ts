@@ -117,7 +117,7 @@ export const OPTIONS = {
   'clients.withdrawInvitations': CALL,
   'clients.revoke': CALL,
   'clients.replaceKey': CALL,
-  'clients.free': [...CALL, 'after'],
+  'clients.free': [...CALL, 'after', 'deleteShared'],
   'clients.setShare': CALL,
   'clients.setAccess': CALL,
   'the filter of clients.list': ['party'],

@@ -17,19 +17,29 @@ export interface RequestParts {
   readonly checks?: { readonly proofs: Proofs } | undefined;
 }
 
-/** Rejects with CHANGE_REFUSED if the swarm's protocol lacks a feature. Without a genesis, the member checks instead. */
-export async function checkProtocol(
+/** Returns false if the swarm's protocol lacks a feature. Without a genesis, it returns true, and the member checks. */
+export async function hasFeature(
   { channel, checks }: RequestParts,
+  feature: ProtocolFeature,
+  options: CallOptions,
+): Promise<boolean> {
+  const isSupported = (): boolean => checks === undefined || supports(checks.proofs.epochs.newest.table, feature);
+  if (isSupported()) return true;
+  await channel.confirmEpoch?.(callLimitsOf(options));
+  if (isSupported()) return true;
+  // The confirmation may be older than an upgrade. The response to a read names the current epoch.
+  await order(channel, { op: 'get', key: '~epoch' }, options);
+  return isSupported();
+}
+
+/** Rejects with CHANGE_REFUSED if the swarm's protocol lacks a feature. */
+export async function checkProtocol(
+  parts: RequestParts,
   { feature, text }: Requirement,
   options: CallOptions,
 ): Promise<void> {
-  if (checks === undefined || supports(checks.proofs.epochs.newest.table, feature)) return;
-  await channel.confirmEpoch?.(callLimitsOf(options));
-  const { table } = checks.proofs.epochs.newest;
-  if (supports(table, feature)) return;
-  // The confirmation may be older than an upgrade. The response to a read names the current epoch.
-  await order(channel, { op: 'get', key: '~epoch' }, options);
-  if (supports(checks.proofs.epochs.newest.table, feature)) return;
+  if (parts.checks === undefined || (await hasFeature(parts, feature, options))) return;
+  const { table } = parts.checks.proofs.epochs.newest;
   throw new StateError(
     'CHANGE_REFUSED',
     `${text} protocol ${FIRST_PROTOCOL[feature]}, but this swarm uses protocol ${protocolOf(table)}: see \`concordat member upgrade\``,

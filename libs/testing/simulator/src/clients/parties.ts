@@ -1,4 +1,4 @@
-import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
+import { supports, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
 import type { AdmitClient, AdmittedClient, Quota, StateRequest } from '@concordat/shared-state';
 import { nodeName, nodeNumber } from '../world/epoch-history';
 import type { Identity } from './client-keys';
@@ -43,7 +43,9 @@ export function administer(stage: Stage, agent: Identity): void {
   const node = nodeNumber(client.party) ?? 0;
   const { proof: _, ...change } = admission(stage, agent, node, client.name);
   const revoke = { op: 'revoke_client', id } as const;
-  const free = { op: 'free_client', id } as const;
+  const deletesShared =
+    supports(stage.cluster.history.epochs.newest.table, 'keptSharedKeys') && client.revision % 2 === 0;
+  const free = { op: 'free_client', id, ...(deletesShared && { delete_shared: true }) } as const;
   const conditional = { ...change, if_revision: client.revision - random.below(2) };
   const choices =
     client.state === 'admitted'

@@ -1,4 +1,4 @@
-import { fromBase64Url, utf8Text } from '@concordat/protocol';
+import { fromBase64Url, supports, utf8Text } from '@concordat/protocol';
 import type { TicketState } from '@concordat/shared-state';
 import type { ClientModel, Findings, Step } from './model';
 import { isRejected } from './ticket-memory';
@@ -16,11 +16,17 @@ export function checkFree(model: ClientModel, findings: Findings, step: Step<'fr
   const { id } = request;
   const from = keyAt(request.after) ?? '';
   const next = keyAt('next' in result && result.next);
+  const hasChoice = supports(model.table, 'keptSharedKeys');
+  const heir = hasChoice ? `#${model.clients.get(id)?.party ?? ''}` : id;
   for (const [key, { account, lease }] of before.keys) {
-    const isOwn = key >= from && (next === undefined || key < next) && (account === id || key.startsWith(`~${id}/`));
+    const isPrivate = key.startsWith(`~${id}/`);
+    const isOwn = key >= from && (next === undefined || key < next) && (account === id || isPrivate);
+    const mayDelete = isPrivate || !hasChoice || request.delete_shared === true;
     const isFreed =
-      before.leases.get(lease)?.owner === id || (isOwn && ['write', 'open'].includes(model.rightOf(id, key)));
-    findings.expect(RULE, `whether the key ${key} is kept`, after.keys.has(key), !isFreed);
+      before.leases.get(lease)?.owner === id ||
+      (isOwn && mayDelete && ['write', 'open'].includes(model.rightOf(id, key)));
+    const kept = isOwn ? heir : account;
+    findings.expect(RULE, `the account of the key ${key}`, after.keys.get(key)?.account ?? null, isFreed ? null : kept);
     if (isOwn) findings.reach(isFreed ? 'freed_key' : 'kept_key');
   }
   if (request.after === undefined) checkFirstStep(model, findings, step);

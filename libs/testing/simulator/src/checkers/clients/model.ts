@@ -126,6 +126,13 @@ export class ClientModel {
     return this.reserved.has(keyId) ? undefined : this.clientWithKey(keyId);
   }
 
+  /** Returns true if the operators have begun to free a client, and have agreed to all that this request deletes. */
+  continuesFreeing(request: StateOperation): boolean {
+    if (request.op !== 'free_client') return false;
+    const client = this.clients.get(request.id);
+    return client?.freeing === true && (request.delete_shared !== true || client.freeing_shared === true);
+  }
+
   isRestricted(id: string): boolean {
     return this.clients.get(id)?.role === 'restricted';
   }

@@ -89,8 +89,9 @@ export function checkRemoval(
     expect('WRONG_STATE');
     findings.reach('free_before_revocation');
   } else if ('next' in result && result.next !== null) {
-    if (!actor.hasOperatorRights || client.freeing === true) return;
-    model.clients.set(client.id, { ...client, freeing: true, revision: result.revision });
+    if (!actor.hasOperatorRights || model.continuesFreeing(request)) return;
+    const shared = 'delete_shared' in request && request.delete_shared && { freeing_shared: true as const };
+    model.clients.set(client.id, { ...client, freeing: true, ...shared, revision: result.revision });
     findings.reach('free_begun_by_operators');
   } else {
     expect('ok');

@@ -166,7 +166,7 @@ export class RequestChecker {
     const isOwn = (key: Uint8Array): boolean => this.keys.idOf(key) === keyId;
     const party = signer.kind === 'gateway' ? signer.nodeId : members.find(({ publicKey }) => isOwn(publicKey))?.nodeId;
     const isOperator = operators.some(isOwn);
-    const continues = request.op === 'free_client' && this.model.clients.get(request.id)?.freeing === true;
+    const continues = this.model.continuesFreeing(request);
     const isLoneOperator = isOperator && operatorThreshold > 1;
     const id = this.model.clientActingWith(keyId)?.id ?? keyId;
     const hasOperatorRights = isLoneOperator ? continues : isOperator;
