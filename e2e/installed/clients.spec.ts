@@ -107,7 +107,7 @@ describe('the installed @concordat/client', () => {
 
   it('releases a lock and closes the client with `await using`', async () => {
     const source = `import { connect } from '@concordat/client';
-      await using swarm = await connect({ servers: '${up!.urlOf('node-0')}' });
+      await using swarm = await connect({ servers: '${up!.urlOf('node-0')}', unverified: true });
       {
         await using lock = await swarm.state.lock('scoped');
       }

@@ -60,7 +60,7 @@ export const BOTH_WAYS = `
 import { createRequire } from 'node:module';
 import * as imported from '@concordat/client';
 const required = createRequire(import.meta.url)('@concordat/client');
-const swarm = await required.connect({ servers: process.env.CONCORDAT_URL });
+const swarm = await required.connect({ servers: process.env.CONCORDAT_URL, unverified: true });
 const error = await swarm.call('get_history', { limit: -1 }).catch((thrown) => thrown);
 await swarm.close();
 const isRecognized = error instanceof imported.RefusedRequest;

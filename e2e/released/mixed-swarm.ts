@@ -61,8 +61,13 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
       }
     }
     await useSharedState(connect, 'before');
-    await useSharedState(connect, 'unsigned', { genesis: undefined });
-    await useSharedState(connect, 'nats', { genesis: undefined, servers: swarm.nats.url, swarm: swarm.genesis.swarm });
+    await useSharedState(connect, 'unsigned', { genesis: undefined, unverified: true });
+    await useSharedState(connect, 'nats', {
+      genesis: undefined,
+      unverified: true,
+      servers: swarm.nats.url,
+      swarm: swarm.genesis.swarm,
+    });
   });
 
   it('loses no request while two of four members are upgraded', async () => {
@@ -85,7 +90,7 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
     const released = clientOf(release);
     await useSharedState(released.connect, 'released');
     await useSharedState(connect, 'current');
-    await useSharedState(connect, 'unsigned', { genesis: undefined });
+    await useSharedState(connect, 'unsigned', { genesis: undefined, unverified: true });
   });
 
   it('forms a quorum of mixed versions when a member is killed, and the member votes after its restart', async () => {

@@ -129,7 +129,12 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
       const callers: Record<string, ConnectOptions> = {
         admitted: { context: alpha.file('planner') },
         other: { context: alpha.file('agent') },
-        keyless: { servers: urlOf(alpha), token: alpha.read('agent/token').trim(), ca: alpha.read('ca.pem') },
+        keyless: {
+          servers: urlOf(alpha),
+          unverified: true,
+          token: alpha.read('agent/token').trim(),
+          ca: alpha.read('ca.pem'),
+        },
       };
       for (const [name, options] of Object.entries(callers))
         await withClient(options, async ({ state, clients }) => {

@@ -27,7 +27,7 @@ let second: SwarmClient;
 
 async function connectAs(manner: string, options: Partial<ConnectOptions>): Promise<SwarmClient> {
   const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
-  const identity = manner === 'signed' ? { genesis } : { swarm: genesisFromJson(genesis).swarm };
+  const identity = manner === 'signed' ? { genesis } : { swarm: genesisFromJson(genesis).swarm, unverified: true };
   const client = await connect({ servers: up.urlOf('node-1'), ...identity, ...options });
   clients.push(client);
   return client;

@@ -14,7 +14,7 @@ import { ROOT } from './testing/swarm';
 const PYTHON = `
 import json, sys, concordat
 try:
-    answer = concordat.Swarm(sys.argv[1]).call(sys.argv[2], **json.loads(sys.argv[3]))
+    answer = concordat.Swarm(sys.argv[1], unverified=True).call(sys.argv[2], **json.loads(sys.argv[3]))
     print(json.dumps({"answer": answer}))
 except concordat.SwarmError as refused:
     print(json.dumps({"code": refused.code}))
@@ -67,7 +67,7 @@ describe('API operations through the TypeScript and Python clients', () => {
   let python: string;
 
   async function inTypeScript(options: ConnectOptions, name: string, request: object): Promise<Outcome> {
-    const client = await connect(options);
+    const client = await connect({ ...options, unverified: true });
     try {
       return { answer: JSON.parse(writeJson(await client.call(name as CallName, request))) };
     } catch (thrown) {

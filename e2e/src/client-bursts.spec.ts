@@ -26,7 +26,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
         const agent = await connect({
           servers,
           swarm: genesis.swarm,
-          ...(signed && { genesis: genesisToJson(genesis) }),
+          ...(signed ? { genesis: genesisToJson(genesis) } : { unverified: true }),
         });
         const asked = jest.spyOn(agent, 'call');
         const values = Array.from({ length: count }, (_, n) => n);

@@ -54,7 +54,7 @@ describe('members whose disks have only their reserve left', () => {
     const script = [join(__dirname, 'testing/disk-agents.py'), JSON.stringify(genesis), ...urls()];
     const env = { ...process.env, PYTHONPATH: join(ROOT, 'clients/python') };
     const found = (await promisify(execFile)('python3', script, { env, timeout: 60_000 })).stdout.trim().split('\n');
-    for (const options of [{}, { genesis: undefined }, { servers: swarm.nats.url }])
+    for (const options of [{}, { genesis: undefined, unverified: true }, { servers: swarm.nats.url }])
       for (const write of WRITES) found.push(await write(await clientOf(options)).then(() => 'done', errorMessage));
     return found;
   }

@@ -11,7 +11,7 @@ afterAll(() => swarm.stop());
 it('an operator can still pause all tickets and remove a member when the swarm has reached its maximum number of clients', async () => {
   const options = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
   const [unsigned, agent, operator] = await Promise.all([
-    connect({ servers: options.servers }),
+    connect({ servers: options.servers, unverified: true }),
     connect(options),
     connect({ ...options, privateKey: swarm.operator.privateKey }),
   ]);

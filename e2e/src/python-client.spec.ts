@@ -48,7 +48,7 @@ print(json.dumps([text, time.process_time() - before]))
     const program = `
 from concordat import Swarm
 try:
-    print(json.dumps(Swarm(sys.argv[1], token=sys.argv[2]).status()))
+    print(json.dumps(Swarm(sys.argv[1], token=sys.argv[2], unverified=True).status()))
 except Exception as error:
     print(json.dumps(f"{type(error).__name__}: {error}"))
 `;

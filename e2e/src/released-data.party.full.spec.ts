@@ -43,7 +43,12 @@ describe.each(recordingsWith('home'))('the party directory of release $release w
 
   async function readWithToken(): Promise<unknown> {
     const { servers } = JSON.parse(home.read('agent/context.json')) as { servers: string[] };
-    const client = await connect({ servers, token: home.read('agent/token').trim(), ca: home.read('agent/ca.pem') });
+    const client = await connect({
+      servers,
+      unverified: true,
+      token: home.read('agent/token').trim(),
+      ca: home.read('agent/ca.pem'),
+    });
     return client.state.get('done').finally(() => client.close());
   }
 

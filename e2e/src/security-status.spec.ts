@@ -29,7 +29,7 @@ describe("the client's security status in a provisioned swarm", () => {
   }
 
   async function statusOver(transport: 'HTTPS' | 'NATS'): Promise<SwarmSecurityStatus> {
-    const client = await connect(optionsFor(transport));
+    const client = await connect({ ...optionsFor(transport), unverified: true });
     return getSwarmSecurityStatus(client).finally(() => client.close());
   }
 

@@ -46,8 +46,11 @@ describe('the key-value and lock store of a running swarm', () => {
   describe.each<[string, () => Partial<ConnectOptions>]>([
     ['HTTP', () => ({})],
     ['NATS', () => ({ servers: swarm.nats.url })],
-    ['HTTP without a genesis', () => ({ genesis: undefined })],
-    ['NATS without a genesis', () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined })],
+    ['HTTP without a genesis', () => ({ genesis: undefined, unverified: true })],
+    [
+      'NATS without a genesis',
+      () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined, unverified: true }),
+    ],
   ])('over %s', (way, options) => {
     it('creates, conditionally updates, reads and watches keys', async () => {
       const state = await stateOf(options());

@@ -102,7 +102,7 @@ describe('tickets in the Python client', () => {
     const kind = `equal-${manner}`;
     await allow(kind);
     expect(await seen('equal', { kind }, manner)).toEqual([['granted'], [], ['started']]);
-    const unsigned = await connect({ servers: swarm.members.map(({ url }) => url) });
+    const unsigned = await connect({ servers: swarm.members.map(({ url }) => url), unverified: true });
     const found = unsigned.tickets.equal({ kind, arguments: { invoice: 17 } }).finally(() => unsigned.close());
     expect(await found).toMatchObject({ tickets: [{ key: 'started' }], more: false, indexed: true });
   });
@@ -111,7 +111,7 @@ describe('tickets in the Python client', () => {
     const kind = `rejected-${manner}`;
     await allow(kind, { rule: 1, approvers: [approver, operator].map(({ tickets }) => ({ id: tickets.id ?? '' })) });
     expect(await seen('rejections', { kind }, manner)).toEqual([true, [['revoked', 'same', 'fraud']]]);
-    const unsigned = await connect({ servers: swarm.members.map(({ url }) => url) });
+    const unsigned = await connect({ servers: swarm.members.map(({ url }) => url), unverified: true });
     const { id } = (await approver.tickets.find(kind, 'invoice'))!;
     const found = unsigned.tickets.rejections(id).finally(() => unsigned.close());
     expect(await found).toMatchObject({ votes: [{ reason: 'fraud' }], complete: true });

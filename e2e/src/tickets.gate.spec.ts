@@ -33,8 +33,11 @@ describe('tickets of a running swarm', () => {
   const WAYS: [string, () => Partial<ConnectOptions>][] = [
     ['http', () => ({})],
     ['nats', () => ({ servers: swarm.nats.url })],
-    ['http-keyless', () => ({ genesis: undefined })],
-    ['nats-keyless', () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined })],
+    ['http-keyless', () => ({ genesis: undefined, unverified: true })],
+    [
+      'nats-keyless',
+      () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined, unverified: true }),
+    ],
   ];
 
   it.each(WAYS)(

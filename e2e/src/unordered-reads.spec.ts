@@ -48,7 +48,7 @@ describe.each(['pbft', 'hotstuff'] as const)('reads that bypass consensus in a %
   it.each<[string, () => Partial<ConnectOptions>]>([
     ['HTTP', () => ({})],
     ['NATS', () => ({ servers: swarm.nats.url })],
-    ['HTTP without a genesis', () => ({ genesis: undefined })],
+    ['HTTP without a genesis', () => ({ genesis: undefined, unverified: true })],
   ])('succeed without adding an entry to the replicated log (transport: %s)', (_, options) =>
     expectUnordered(options()),
   );

@@ -45,7 +45,7 @@ texts, last = json.loads(sys.argv[4]), int(sys.argv[5])
 trusting = dict(genesis=json.load(open(sys.argv[3])))
 told = lambda value: [value["value_text"], value["value_is_exact"]]
 decided = {}
-for trust in (trusting, {}):
+for trust in (trusting, dict(unverified=True)):
     swarm = Swarm(sys.argv[2], **trust)
     for text in texts:
         answer = swarm.decide(JsonText(text))
@@ -130,7 +130,7 @@ describe('the exact JSON text of a value', () => {
   it.each([
     ['signs and verifies, over HTTP', () => client(swarm.member(0).url, { genesis })],
     ['signs and verifies, over NATS', () => client(swarm.nats.url, { genesis })],
-    ['neither signs nor verifies', () => client(swarm.member(0).url, {})],
+    ['neither signs nor verifies', () => client(swarm.member(0).url, { unverified: true })],
   ])('is preserved when proposed by a client that %s', async (_, connected) => {
     const agent = await connected();
     for (const [text, isValueExact] of VALUES) {

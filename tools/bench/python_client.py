@@ -53,7 +53,8 @@ def main() -> None:
     if not (args.threads > 0 and args.seconds > 0):
         parser.error("--threads and --seconds must be greater than 0")
     try:
-        with Swarm(*args.server.split(","), genesis=None if args.unsigned else read(args.genesis)) as swarm:
+        genesis = None if args.unsigned else read(args.genesis)
+        with Swarm(*args.server.split(","), genesis=genesis, unverified=args.unsigned) as swarm:
             swarm.decide({"bench": "first"}, timeout=10)
             sys.exit(0 if measure(swarm, args.threads, args.seconds) else 1)
     except (SwarmError, VerificationError, OSError, ValueError) as failed:

@@ -21,7 +21,7 @@ from .apps.client import Apps
 from .back_off import retry_overloads
 from .changes.client import Changes
 from .clients.client import Clients
-from .contexts.settings import Settings, resolve_settings
+from .contexts.settings import Settings, check_trust, resolve_settings
 from .ed25519 import Key
 from .epochs import EpochPin, checked_pin
 from .errors import SwarmError, VerificationError, must, well_formed
@@ -80,23 +80,25 @@ def _accepted(answer: Any, *texts: str) -> Any:
 class Swarm:
     """A client of a swarm. It is thread-safe, and threads should share one instance.
 
-    With a genesis, the client signs its proposals and verifies every certificate. It resends the same signed request
-    after a lost response, so a proposal is decided at most once. It accepts results of `state` and `tickets` only if
-    a quorum has confirmed the epoch within the last 30 s. Without a genesis, members sign for the client and nothing
-    is verified.
+    The client signs its proposals and verifies every certificate. It resends the same signed request after a lost
+    response, so a proposal is decided at most once. It accepts results of `state` and `tickets` only if a quorum has
+    confirmed the epoch within the last 30 s.
 
     Args:
-        servers: Member addresses. The default without a context is http://127.0.0.1:8002.
+        servers: Member addresses. They require `genesis` or `unverified`.
         genesis: The parsed genesis.json, from a source that you trust.
         key: The client's identity. By default each process, also a forked one, generates a key. Processes may share
             a key. Before protocol 6, only one of them can propose with it.
         token: The bearer token, which only `servers` receive.
         pin: The oldest epoch whose signatures are accepted.
-        context: The name or path of a context, which supplies all other options. Without an address or a genesis, the
-            default is CONCORDAT_CONTEXT. `key`, `access_key`, `token` and `pin` replace the context's values.
+        context: The name or path of a context, which supplies all other options. Without an address, the default is
+            CONCORDAT_CONTEXT, or else the swarm that `concordat up` runs in the working directory. `key`, `access_key`,
+            `token` and `pin` replace the context's values.
         ca: A PEM file or PEM text with the only certificate authorities that are trusted for `servers`.
         members: Members of any party, to which the client proves its key. Each has its own `ca`.
         access_key: The admitted key that the client proves to `members`. The default is `key`.
+        unverified: Connects to `servers` without a genesis. Members then sign for the client, and the client verifies
+            nothing, so one faulty member can deceive it.
 
     Example:
         with Swarm("127.0.0.1:8002", "127.0.0.1:8003", genesis=read("genesis.json")) as swarm:
@@ -114,12 +116,11 @@ class Swarm:
         ca: str | os.PathLike[str] | None = None,
         members: Sequence[MemberAddress] | None = None,
         access_key: Key | None = None,
+        unverified: bool = False,
     ) -> None:
-        if genesis is not None and not isinstance(genesis, Mapping):
-            raise TypeError('genesis must be the content of the file: genesis=concordat_client.read("genesis.json")')
-        settings = resolve_settings(context, Settings(servers, members, genesis, ca, key, access_key, token, pin))
-        if pin is not None and settings.genesis is None:
-            raise ValueError("`pin` also requires `genesis`, from which epochs are verified")
+        own = Settings(servers, members, genesis, ca, key, access_key, token, pin)
+        settings = resolve_settings(context, own, unverified)
+        self._is_unverified = unverified
         self._pin = checked_pin(settings.pin)
         self._genesis = settings.genesis
         self._given_key = settings.key
@@ -201,6 +202,7 @@ class Swarm:
 
     @genesis.setter
     def genesis(self, genesis: Json | None) -> None:
+        check_trust(Settings(genesis=genesis), self._is_unverified)
         self._trust(genesis, self._key)
 
     @property
@@ -210,8 +212,9 @@ class Swarm:
 
     @key.setter
     def key(self, key: Key | None) -> None:
+        check_trust(Settings(genesis=self._genesis, key=key), self._is_unverified)
         self._given_key = key
-        self._trust(self._genesis, key)
+        self._trust(self._genesis, key or (Key() if self._genesis else None))
 
     def __getstate__(self) -> dict[str, Any]:
         """Omits connections and generated keys, so that a pickled copy starts fresh, like a forked one."""
@@ -309,8 +312,6 @@ class Swarm:
         return decided
 
     def _unsigned(self, value: object, timeout: float, fields: Json) -> dict[str, Any]:
-        if self._key:
-            raise ValueError("signing with `key` also requires `genesis`, because a signature covers the swarm id")
         return {"value": value, "timeout_ms": int(timeout * 1000), **fields}
 
     def decision(self, proposal_id: str) -> Decision:

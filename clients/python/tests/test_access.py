@@ -50,7 +50,7 @@ class Credentials(Parties):
     def test_ca_is_a_file_or_text_and_makes_https_the_default_scheme(self) -> None:
         cas: list[Any] = [self.cas[0], f"# f\u00fcr alpha\n{self.cas[0].read_text()}"]
         for ca in cas:
-            Swarm(self.own.url.removeprefix("https://"), ca=ca).status()
+            Swarm(self.own.url.removeprefix("https://"), ca=ca, unverified=True).status()
         self.assertEqual(len(self.own.calls), 2)
 
     def test_a_member_is_not_trusted_with_the_ca_of_another_party(self) -> None:
@@ -64,7 +64,7 @@ class Credentials(Parties):
             self.assertEqual(impostor.received, [])
 
     def test_a_certificate_for_another_host_is_rejected(self) -> None:
-        swarm = Swarm(self.own.url.replace("127.0.0.1", "localhost"), ca=self.cas[0])
+        swarm = Swarm(self.own.url.replace("127.0.0.1", "localhost"), ca=self.cas[0], unverified=True)
         self.assertRaisesRegex(SwarmError, "Hostname mismatch", swarm.status)
 
     def test_a_redirect_is_not_followed(self) -> None:

@@ -96,7 +96,7 @@ class DroppedTicket(unittest.TestCase):
 class AwaitApproval(unittest.TestCase):
     def setUp(self) -> None:
         self.member = TicketMember(self)
-        self.swarm = AsyncSwarm(self.member.url)
+        self.swarm = AsyncSwarm(self.member.url, unverified=True)
 
     async def waiting(self, arguments: object = None, **options: Any) -> Any:
         task = asyncio.create_task(self.swarm.tickets.await_approval("pay", "a", arguments, **options))
@@ -199,7 +199,7 @@ class RequireApprovalDecorator(unittest.TestCase):
         cases: list[tuple[str, Any, Any]] = [
             ("unknown option", Bank.pay, {"costs": 1}),
             ("database store", Bank.pay, {"store": sqlite_store(folder_of(self) / "bank.db")}),
-            ("`genesis`", Bank.pay, {"swarm": AsyncSwarm(Member(self).url)}),
+            ("`genesis`", Bank.pay, {"swarm": AsyncSwarm(Member(self).url, unverified=True)}),
             ("cannot be combined", Bank.pay, {"repeat": True, "key": "a"}),
             ("True or False", Bank.pay, {"repeat": "no"}),
             ("no parameter named ctx", Bank.pay, {"omit": "ctx"}),

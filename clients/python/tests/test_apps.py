@@ -74,7 +74,7 @@ class Applications(UpgradedParties):
 
         for member in members:
             member.answer = fail
-        with Swarm(*(member.url for member in members)) as swarm:
+        with Swarm(*(member.url for member in members), unverified=True) as swarm:
             self.assertRaisesRegex(StateError, "sold out", swarm.app("a").calls.buy)
             self.assertRaisesRegex(StateError, "may have been executed", swarm.app("a").calls.buy)
         self.assertEqual(sum("/apps/" in call.path for member in members for call in member.calls), 2)
@@ -84,7 +84,7 @@ class Applications(UpgradedParties):
         member.answer = lambda call: {"revision": 1, "output": [call.path, call.body["input"]]}
 
         async def use() -> list[Any]:
-            async with AsyncSwarm(member.url) as swarm:
+            async with AsyncSwarm(member.url, unverified=True) as swarm:
                 return [await swarm.app("a").calls.echo(None), await swarm.app("a").queries.echo("1")]
 
         self.assertEqual(asyncio.run(use()), [["/api/v1/apps/call", None], ["/api/v1/apps/query", "1"]])
@@ -104,5 +104,8 @@ class Applications(UpgradedParties):
             raise failures.pop(0)
 
         member.answer = fail
-        with Swarm(member.url) as swarm, self.assertRaisesRegex(StateError, "safe to repeat.*sold out"):
+        with (
+            Swarm(member.url, unverified=True) as swarm,
+            self.assertRaisesRegex(StateError, "safe to repeat.*sold out"),
+        ):
             swarm.app("a").calls.buy(idempotency_key="k")

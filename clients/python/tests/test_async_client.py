@@ -17,7 +17,7 @@ from .test_state_waiters import LockMember
 
 class AsyncCalls(unittest.TestCase):
     def test_every_blocking_call_has_an_async_form(self) -> None:
-        swarm = AsyncSwarm(Member(self).url)
+        swarm = AsyncSwarm(Member(self).url, unverified=True)
         pairs = [(getattr(swarm.blocking, name), getattr(swarm, name)) for name in ("state", "tickets", "changes")]
         missing = [
             name for one, other in [*pairs, (swarm.blocking, swarm)] for name in dir(one) if not hasattr(other, name)
@@ -33,7 +33,7 @@ class AsyncCalls(unittest.TestCase):
         member = Member(self)
         gate = Gate()
         self.addCleanup(gate.opened.set)
-        swarm = AsyncSwarm(member.url)
+        swarm = AsyncSwarm(member.url, unverified=True)
 
         def answer(_: Call) -> Any:
             gate()
@@ -57,7 +57,7 @@ class AsyncCalls(unittest.TestCase):
 class AsyncLocks(unittest.TestCase):
     def setUp(self) -> None:
         self.member = LockMember(self)
-        self.swarm = AsyncSwarm(self.member.url)
+        self.swarm = AsyncSwarm(self.member.url, unverified=True)
         self.addCleanup(self.swarm.blocking.close)
 
     async def take_turn(self) -> int:
@@ -116,7 +116,7 @@ class AsyncLocks(unittest.TestCase):
 
         liar = Member(self)
         liar.answer = hide
-        self.swarm = AsyncSwarm(liar.url, self.member.url)
+        self.swarm = AsyncSwarm(liar.url, self.member.url, unverified=True)
         run(main())
 
     def test_a_cancelled_watch_frees_its_thread(self) -> None:

@@ -64,7 +64,7 @@ class BadMembers(unittest.TestCase):
             sending(CHUNKED + b"ffffffffffff\r\n", MEBIBYTE, 80),
         ):
             with self.assertRaisesRegex(SwarmError, "limit of 67108864 bytes"):
-                Swarm(self.bad.url).call("get_health", timeout=WAIT_SECONDS)
+                Swarm(self.bad.url, unverified=True).call("get_health", timeout=WAIT_SECONDS)
 
     def test_the_next_member_is_tried_after_a_malformed_response(self) -> None:
         for self.bad.answer in (
@@ -76,20 +76,26 @@ class BadMembers(unittest.TestCase):
             whole(b"[" * 100_000),
             whole(b'{"batches": [1], "batches": {"a": 1}, "decisions": [{"value": NaN}]}'),
         ):
-            self.assertEqual(Swarm(self.bad.url, self.good.url).call("get_health"), {"fine": True})
+            self.assertEqual(Swarm(self.bad.url, self.good.url, unverified=True).call("get_health"), {"fine": True})
 
     def test_a_redirect_is_not_followed(self) -> None:
         self.bad.answer = sending(b"HTTP/1.1 302 Found\r\nlocation: %s/moved\r\n\r\n" % self.good.url.encode())
-        self.assertRaisesRegex(SwarmError, "this client does not follow", Swarm(self.bad.url, token="secret").status)
+        self.assertRaisesRegex(
+            SwarmError, "this client does not follow", Swarm(self.bad.url, token="secret", unverified=True).status
+        )
         self.assertEqual(self.good.calls, [])
 
     def test_a_trickled_response_times_out_with_or_without_a_proxy(self) -> None:
         for head in OK + b"x-slow: ", OK + b"content-length: 9999\r\n\r\n":
             self.bad.answer = sending(head, b" ", 500, 0.01)
-            self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.bad.url).call, "get_health", timeout=0.1)
+            self.assertRaisesRegex(
+                SwarmError, "timed out", Swarm(self.bad.url, unverified=True).call, "get_health", timeout=0.1
+            )
             proxy = mock.patch.dict(os.environ, {"http_proxy": self.bad.url}, clear=True)
             with proxy, mock.patch("concordat_client.access.is_local", return_value=False):
-                self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.good.url).call, "get_health", timeout=0.1)
+                self.assertRaisesRegex(
+                    SwarmError, "timed out", Swarm(self.good.url, unverified=True).call, "get_health", timeout=0.1
+                )
 
     def test_a_slow_member_leaves_time_for_the_next(self) -> None:
         clock = SkippingClock()
@@ -106,7 +112,7 @@ class BadMembers(unittest.TestCase):
             raise ConnectionError
 
         self.bad.answer = stall
-        swarm = Swarm(self.bad.url, self.good.url)
+        swarm = Swarm(self.bad.url, self.good.url, unverified=True)
         with mock.patch("time.monotonic", clock.monotonic):
             self.assertEqual(swarm.call("get_health", timeout=2 * WAIT_SECONDS), {"fine": True})
 
@@ -114,7 +120,7 @@ class BadMembers(unittest.TestCase):
         self.good.answer = lambda _: {"batches": [{"cursor": 1, "decisions": []}]}
         for count in 1, 0:
             self.bad.answer = mock.Mock(side_effect=[{"batches": [None] * count}, SwarmError(400, "ASKED_AGAIN", "")])
-            self.assertEqual(next(Swarm(self.bad.url, self.good.url).watch(after=0))["cursor"], 1)
+            self.assertEqual(next(Swarm(self.bad.url, self.good.url, unverified=True).watch(after=0))["cursor"], 1)
 
     def test_close_ends_open_watches(self) -> None:
         released = threading.Event()
@@ -124,7 +130,7 @@ class BadMembers(unittest.TestCase):
             raise SwarmError(400, "STILL_WATCHING", "")
 
         self.bad.answer = hold
-        swarm = Swarm(self.bad.url)
+        swarm = Swarm(self.bad.url, unverified=True)
         watches: list[Iterator[object]] = [each.watch(after=0) for each in (swarm.state, swarm.tickets)]
         watches.append(swarm.watch(after=0))
         with ThreadPoolExecutor(3) as pool:
@@ -141,7 +147,7 @@ class BadMembers(unittest.TestCase):
     def test_the_event_stream_does_not_follow_redirects(self) -> None:
         self.bad.answer = sending(b"HTTP/1.1 302 Found\r\nlocation: ws%s/moved\r\n\r\n" % self.good.url[4:].encode())
         with self.assertRaisesRegex(SwarmError, "this client does not follow"):
-            asyncio.run(frames(Swarm(self.bad.url, token="secret"), lambda: None))
+            asyncio.run(frames(Swarm(self.bad.url, token="secret", unverified=True), lambda: None))
         self.assertEqual(self.good.calls, [])
 
     def test_close_ends_the_event_stream(self) -> None:
@@ -152,7 +158,7 @@ class BadMembers(unittest.TestCase):
         async def run() -> list[object]:
             serve = importlib.import_module("websockets").serve
             async with serve(greet, "127.0.0.1", 0, subprotocols=["concordat.v1"]) as server:
-                swarm = Swarm(f"127.0.0.1:{server.sockets[0].getsockname()[1]}")
+                swarm = Swarm(f"127.0.0.1:{server.sockets[0].getsockname()[1]}", unverified=True)
                 close_soon = functools.partial(asyncio.get_running_loop().call_soon, swarm.close)
                 return await asyncio.wait_for(frames(swarm, close_soon), WAIT_SECONDS)
 

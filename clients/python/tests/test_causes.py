@@ -115,7 +115,9 @@ class Failover(Parties):
 
     def test_a_call_is_not_retried_if_no_address_is_trusted(self) -> None:
         with mock.patch.object(self.own, "get_request", wraps=self.own.get_request) as accept:
-            self.assertRaisesRegex(SwarmError, "check the address and its `ca`", Swarm(self.own.url).state.get, "a")
+            self.assertRaisesRegex(
+                SwarmError, "check the address and its `ca`", Swarm(self.own.url, unverified=True).state.get, "a"
+            )
         self.assertEqual(accept.call_count, 1)
 
     def test_the_cause_does_not_depend_on_the_order_of_the_failures(self) -> None:

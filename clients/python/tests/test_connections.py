@@ -16,7 +16,7 @@ from .fakes import GENESIS, WAIT_SECONDS, Call, Member
 class Connections(unittest.TestCase):
     def setUp(self) -> None:
         self.first, self.second = Member(self), Member(self)
-        self.swarm = Swarm(self.first.url, self.second.url)
+        self.swarm = Swarm(self.first.url, self.second.url, unverified=True)
         self.swarm.status()
 
     def counts(self) -> tuple[int, int]:
@@ -68,7 +68,9 @@ class Connections(unittest.TestCase):
 
         for head in b"HTTP/1.1 200 OK\r\nx-slow: ", b"HTTP/1.1 200 OK\r\ncontent-length: 9999\r\n\r\n":
             self.first.answer = functools.partial(drip, head)
-            self.assertRaisesRegex(SwarmError, "UNREACHABLE", Swarm(self.first.url).state.get, "a", timeout=0.2)
+            self.assertRaisesRegex(
+                SwarmError, "UNREACHABLE", Swarm(self.first.url, unverified=True).state.get, "a", timeout=0.2
+            )
         self.assertEqual(sent_whole, [])
 
     def test_an_unsigned_proposal_skips_a_stopped_member(self) -> None:
@@ -95,15 +97,15 @@ class Connections(unittest.TestCase):
         name = self.swarm.decide(1)["proposal_id"]
         statuses = iter(["active", "active", "decided"])
         self.first.answer = lambda _: {"proposal_id": name, "status": next(statuses)}
-        self.assertRaisesRegex(SwarmError, "ACTIVE", Swarm(self.first.url).decision, name)
+        self.assertRaisesRegex(SwarmError, "ACTIVE", Swarm(self.first.url, unverified=True).decision, name)
         self.assertEqual(self.swarm.decision(name)["status"], "decided")
 
     def test_the_http_proxy_is_used_only_for_remote_members(self) -> None:
         with mock.patch.dict(os.environ, {"http_proxy": self.second.url}, clear=True):
-            Swarm(self.first.url).status()
+            Swarm(self.first.url, unverified=True).status()
             with mock.patch("concordat_client.access.is_local", return_value=False):
-                Swarm(self.first.url).status()
+                Swarm(self.first.url, unverified=True).status()
                 os.environ["no_proxy"] = "127.0.0.1"
-                Swarm(self.first.url).status()
+                Swarm(self.first.url, unverified=True).status()
         self.assertEqual(self.counts(), (2, 1))
         self.assertEqual(self.second.calls[0].path, f"{self.first.url}/api/v1/cluster/status")

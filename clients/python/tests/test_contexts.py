@@ -93,10 +93,34 @@ class EntryPoints(unittest.TestCase):
     def test_the_variable_selects_the_swarm_unless_the_program_names_one(self) -> None:
         for swarm in Swarm(), AsyncSwarm().blocking:
             self.assertEqual((swarm.servers, swarm.state.id), ([self.member.url], self.agent))
-        self.assertIsNone(Swarm(self.member.url).key)
-        self.assertEqual(Swarm(genesis=GENESIS).servers, ["http://127.0.0.1:8002"])
+        self.assertIsNone(Swarm(self.member.url, unverified=True).key)
+
+    def test_without_the_variable_only_a_running_local_swarm_is_selected(self) -> None:
         del os.environ["CONCORDAT_CONTEXT"]
-        self.assertEqual(Swarm().servers, ["http://127.0.0.1:8002"])
+        self.assertRaisesRegex(SwarmError, "no swarm is running", Swarm)
+        write(".concordat/local/genesis.json", GENESIS)
+        write(".concordat/local/addresses.json", {"nodes": [{"url": self.member.url}]})
+        for swarm in Swarm(), AsyncSwarm().blocking:
+            self.assertEqual((swarm.servers, swarm.genesis), ([self.member.url], GENESIS))
+
+    def test_a_client_needs_either_a_genesis_or_unverified(self) -> None:
+        url = self.member.url
+        cases: list[tuple[list[str], dict[str, Any], str]] = [
+            ([url], {}, "genesis: is missing.*`unverified=True`"),
+            ([url], {"genesis": None, "unverified": False}, "genesis: is missing"),
+            ([url], {"genesis": {}}, "genesis: must be the content"),
+            ([url], {"unverified": "false"}, "unverified: must be"),
+            ([url], {"genesis": GENESIS, "unverified": True}, "unverified: cannot be combined"),
+            ([url], {"key": Key(), "unverified": True}, "key: requires the genesis"),
+            ([], {"context": "./agent", "unverified": True}, "unverified: requires an address"),
+            ([], {"unverified": True}, "unverified: requires an address"),
+            ([], {"genesis": GENESIS}, "genesis: requires an address"),
+        ]
+        for servers, options, error in cases:
+            for client in Swarm, AsyncSwarm:
+                with self.subTest(error, client=client):
+                    self.assertRaisesRegex(TypeError, error, client, *servers, **options)
+        self.assertRaisesRegex(TypeError, "genesis: is missing", setattr, Swarm(url, genesis=GENESIS), "genesis", None)
 
     def test_the_key_of_the_context_proves_access_for_another_signing_key(self) -> None:
         self.assertNotIn(self.agent, Swarm(context=Path("agent"), key=Key()).decide(1)["proposal_id"])

@@ -149,4 +149,4 @@ class EpochConfirmation(TwoMembers):
     def test_an_invalid_epoch_pin_raises_value_error(self) -> None:
         for pin in 3, EpochPin(-1), EpochPin(1, "ab"):
             self.assertRaisesRegex(ValueError, "^pin", self.swarm, pin=pin)
-        self.assertRaisesRegex(ValueError, "genesis", Swarm, pin=EpochPin(1))
+        self.assertRaisesRegex(TypeError, "pin: requires the genesis", Swarm, "127.0.0.1:1", pin=EpochPin(1))

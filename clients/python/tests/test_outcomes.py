@@ -36,7 +36,7 @@ class FailedWriteOutcomes(unittest.TestCase):
         self.members = [Member(self) for _ in answers]
         for member, answer in zip(self.members, answers):
             member.answer = answer or member.honestly
-        swarm = Swarm(*(each.url for each in self.members), **options)
+        swarm = Swarm(*(each.url for each in self.members), unverified="genesis" not in options, **options)
         self.addCleanup(swarm.close)
         return swarm
 
@@ -77,12 +77,16 @@ class FailedWriteOutcomes(unittest.TestCase):
             swarm = self.swarm(answer, None)
             for name, write in WRITES.items():
                 with self.subTest(name):
-                    self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", write, Swarm(*swarm.servers))
+                    self.assertRaisesRegex(
+                        SwarmError, "^UNKNOWN_OUTCOME", write, Swarm(*swarm.servers, unverified=True)
+                    )
             self.assertEqual(self.members[1].calls, [])
 
     def test_the_outcome_stays_unknown_if_a_retry_is_rejected_after_a_lost_response(self) -> None:
         swarm = self.swarm(HANGS_UP, refusing(409, "WRONG_STATE"))
-        self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME.*why WRONG_STATE", Swarm(*swarm.servers).tickets.revoke, 1)
+        self.assertRaisesRegex(
+            SwarmError, "^UNKNOWN_OUTCOME.*why WRONG_STATE", Swarm(*swarm.servers, unverified=True).tickets.revoke, 1
+        )
         self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", swarm.call, "cast_vote", ballot="b")
 
     def test_an_unsigned_write_is_sent_to_the_next_member_if_connecting_fails(self) -> None:
@@ -106,4 +110,4 @@ class FailedWriteOutcomes(unittest.TestCase):
             for first in firsts:
                 for name, write in WRITES.items():
                     with self.subTest(first=first, write=name):
-                        self.assertTrue(write(Swarm(first, url)))
+                        self.assertTrue(write(Swarm(first, url, unverified=True)))

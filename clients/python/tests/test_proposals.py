@@ -131,7 +131,7 @@ class SignedProposals(unittest.TestCase):
         self.assertRaisesRegex(SwarmError, "^MALFORMED_ENVELOPE: metadata", self.swarm.decide, 1, metadata=[])
         for timeout in -1, 1e6:
             self.assertRaisesRegex(SwarmError, "^INVALID_FIELD: timeout", self.swarm.decide, 1, timeout=timeout)
-        self.assertRaisesRegex(ValueError, "genesis", Swarm(self.member.url, key=self.key).decide, 1)
+        self.assertRaisesRegex(TypeError, "key: requires the genesis", Swarm, self.member.url, key=self.key)
         self.assertRaisesRegex(TypeError, "content of the file", Swarm, self.member.url, genesis="genesis.json")
         self.assertEqual(self.member.calls, [])
 

@@ -45,7 +45,7 @@ class ASlowMember(unittest.TestCase):
         raise ConnectionError
 
     def swarm(self, **options: Any) -> Swarm:
-        swarm = Swarm(self.slow.url, self.fast.url, **options)
+        swarm = Swarm(self.slow.url, self.fast.url, unverified="genesis" not in options, **options)
         self.addCleanup(swarm.close)
         return swarm
 

@@ -15,7 +15,7 @@ class LoadBalancingWithAFaultyMember(unittest.TestCase):
         self.usual, self.other = Member(self), Member(self)
 
     def busy_swarm(self, **options: Any) -> Swarm:
-        swarm = Swarm(self.usual.url, self.other.url, **options)
+        swarm = Swarm(self.usual.url, self.other.url, unverified="genesis" not in options, **options)
         self.addCleanup(swarm.close)
         swarm._members._busy[self.usual.url] += 1
         return swarm

@@ -108,4 +108,6 @@ class ProvenReads(unittest.TestCase):
             Swarm(self.liar.url, genesis=GENESIS).state.get("m", read="proven", at_least=10)
 
     def test_a_proven_read_requires_a_genesis(self) -> None:
-        self.assertRaisesRegex(ValueError, "genesis", Swarm(self.honest.url).state.get, "m", read="proven")
+        self.assertRaisesRegex(
+            ValueError, "genesis", Swarm(self.honest.url, unverified=True).state.get, "m", read="proven"
+        )

@@ -171,20 +171,21 @@ class SignedRequests(TwoMembers):
         }
         for signed_bytes, call in calls.items():
             self.assertRaisesRegex(StateError, signed_bytes, call)
-        self.assertRaisesRegex(ValueError, "requires `genesis`", self.swarm(genesis=None, key=STRANGER).state.get, "a")
         self.assertEqual(self.first.calls, [])
 
 
 class UnsignedRequests(TwoMembers):
     def test_a_write_that_may_have_executed_is_not_resent(self) -> None:
         for self.first.answer in LIES["hanging up"], mock.Mock(side_effect=SwarmError(503, "NOT_EXECUTED", "")):
-            self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME", self.swarm(genesis=None).state.put, "a", "1")
+            self.assertRaisesRegex(
+                StateError, "^UNKNOWN_OUTCOME", self.swarm(genesis=None, unverified=True).state.put, "a", "1"
+            )
         self.assertEqual((len(self.first.calls), self.second.calls), (2, []))
 
     def test_a_write_rejected_with_no_quorum_is_sent_to_the_next_member(self) -> None:
         self.first.answer = mock.Mock(side_effect=SwarmError(503, "NO_QUORUM", ""))
         self.second.answer = lambda _: {"revision": 7}
-        self.assertEqual(self.swarm(genesis=None).state.put("a", "1"), 7)
+        self.assertEqual(self.swarm(genesis=None, unverified=True).state.put("a", "1"), 7)
 
 
 CHANGES = [{"kind": "delete", "key": "a", "revision": revision} for revision in (1, 2, 3)]

@@ -95,7 +95,7 @@ class LockMember(Member):
 class LockWaiters(unittest.TestCase):
     def start(self, knows_lease: bool = True) -> None:
         self.member = LockMember(self, knows_lease)
-        self.swarm = Swarm(self.member.url)
+        self.swarm = Swarm(self.member.url, unverified=True)
         self.pool = ThreadPoolExecutor(30)
         self.addCleanup(self.pool.shutdown)
         self.addCleanup(self.swarm.close)
@@ -236,7 +236,7 @@ class FutureRevisions(unittest.TestCase):
             server.answer = answer
             return server.url
 
-        return Swarm(*map(member, refusals))
+        return Swarm(*map(member, refusals), unverified=True)
 
     def test_reads_and_watches_fail_whether_members_report_future_revision_or_behind(self) -> None:
         for refusal in SwarmError(400, "FUTURE_REVISION", ""), SwarmError(503, "BEHIND", ""):
@@ -260,5 +260,5 @@ class FutureRevisions(unittest.TestCase):
             raise SwarmError(400, "FUTURE_CURSOR", "")
 
         member.answer = refuse
-        self.assertRaisesRegex(SwarmError, "^FUTURE_CURSOR", next, Swarm(member.url).watch(9))
+        self.assertRaisesRegex(SwarmError, "^FUTURE_CURSOR", next, Swarm(member.url, unverified=True).watch(9))
         self.assertEqual(len(member.calls), 3)

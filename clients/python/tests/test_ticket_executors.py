@@ -233,7 +233,7 @@ class ExecutorWithFileStore(Executor):
 
     def test_requires_a_genesis_and_an_integer_cost(self) -> None:
         with self.assertRaisesRegex(ValueError, "requires `genesis`"):
-            with_ticket(Swarm(*self.swarm.servers), kind="pay", store=self.store)
+            with_ticket(Swarm(*self.swarm.servers, unverified=True), kind="pay", store=self.store)
         for amount in None, 0.5:
             self.assert_ends("INVALID_FIELD: cost", mock.Mock(), {"amount": amount})
 

@@ -82,17 +82,17 @@ class TicketRequests(TwoMembers):
     def test_an_unsigned_request_has_an_unknown_outcome_if_its_response_is_lost(self) -> None:
         self.first.answer = self.second.answer = mock.Mock(side_effect=ConnectionResetError())
         with three_rounds(), self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
-            self.swarm(genesis=None).tickets.request("pay", "k", PAYMENT, timeout=WAIT_SECONDS)
+            self.swarm(genesis=None, unverified=True).tickets.request("pay", "k", PAYMENT, timeout=WAIT_SECONDS)
 
     def test_an_unverified_read_ignores_a_response_older_than_the_call(self) -> None:
         self.first.answer = lambda call: {"revision": 8 if "halts" in call.path else 9, "halts": ["ended"]}
         self.second.answer = lambda _: {"revision": 9, "halts": []}
-        self.assertEqual(self.swarm(genesis=None).tickets.halts(), [])
+        self.assertEqual(self.swarm(genesis=None, unverified=True).tickets.halts(), [])
 
     def test_an_unverified_read_finds_a_policy_that_a_lagging_member_lacks(self) -> None:
         self.first.answer = mock.Mock(side_effect=[{"revision": 9}, SwarmError(404, "NO_POLICY", "", {"revision": 8})])
         self.second.answer = lambda _: {"revision": 9, "policy": {"name": "pay"}}
-        self.assertEqual(self.swarm(genesis=None).tickets.policy("pay")["name"], "pay")
+        self.assertEqual(self.swarm(genesis=None, unverified=True).tickets.policy("pay")["name"], "pay")
 
     def test_a_receipt_error_does_not_expose_an_unverified_ticket(self) -> None:
         refused = SwarmError(409, "WRONG_STATE", "", {"ticket": started(state="done")})

@@ -80,7 +80,7 @@ export class ScenarioSwarm {
   async setClockAhead(aheadMs: number): Promise<void> {
     writeFileSync(join(this.project, 'node-0'), String(aheadMs));
     // The member now rejects the deadlines that this process signs, so the write is unsigned.
-    const unsigned = await connect({ servers: this.access.server });
+    const unsigned = await connect({ servers: this.access.server, unverified: true });
     await unsigned.state.put('ahead', String(aheadMs)).finally(() => unsigned.close());
   }
 

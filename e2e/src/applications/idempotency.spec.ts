@@ -19,10 +19,10 @@ from concordat_client import AsyncSwarm, StateError, Swarm
 key, *servers = sys.argv[1:]
 task = {"claim_ms": 1000.0, "title": "\\xe9"}
 async def repeat():
-    async with AsyncSwarm(*servers) as swarm:
+    async with AsyncSwarm(*servers, unverified=True) as swarm:
         return await swarm.app("board").calls.post(task, idempotency_key=key)
 try:
-    print(Swarm(*servers).app("board").calls.post(task, idempotency_key=key, timeout=10)["id"], asyncio.run(repeat())["id"])
+    print(Swarm(*servers, unverified=True).app("board").calls.post(task, idempotency_key=key, timeout=10)["id"], asyncio.run(repeat())["id"])
 except StateError as error:
     print(error)`;
 
@@ -92,7 +92,9 @@ describe('a post on the task board with an idempotency key', () => {
     const [first, second] = await Promise.all([overRest('node-0', 'a\\b'), overRest('node-1', '"a\\\\b"')]);
     expect([first[0], second]).toEqual([200, first]);
     const { swarm } = genesisFromJson(JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8')));
-    expect(await post(await connected({ servers: String(up.ready['nats_url']), swarm }), 'a\\b')).toMatchObject({ id });
+    expect(
+      await post(await connected({ servers: String(up.ready['nats_url']), swarm, unverified: true }), 'a\\b'),
+    ).toMatchObject({ id });
     expect(await inPython('a\\b', [up.urlOf('node-2')])).toBe(`${id} ${id}`);
     expect(await overRest('node-3', 'a\\b', { input: {} })).toMatchObject([409, { error: { code: 'KEY_REUSED' } }]);
     expect(await lastId()).toBe(id);
@@ -124,7 +126,10 @@ print(len({board.calls.post({"title": "t"}, idempotency_key="k")["id"] for _ in 
     const id = (await lastId()) + 1;
     const servers = [proxyUrl, proxyUrl.replace('127.0.0.1', 'localhost')];
     fault = kind;
-    expect([await post(await connected({ servers }), kind), fault]).toMatchObject([{ id }, undefined]);
+    expect([await post(await connected({ servers, unverified: true }), kind), fault]).toMatchObject([
+      { id },
+      undefined,
+    ]);
     fault = kind;
     expect([await inPython(`${kind} 2`, servers), fault]).toEqual([`${id + 1} ${id + 1}`, undefined]);
   });
@@ -134,11 +139,13 @@ print(len({board.calls.post({"title": "t"}, idempotency_key="k")["id"] for _ in 
     const before = await lastId();
     const servers = [proxyUrl, proxyUrl.replace('127.0.0.1', 'localhost')];
     fault = 'reset';
-    await expect(post(await connected({ servers }), 'party')).rejects.toThrow('at the same member');
+    await expect(post(await connected({ servers, unverified: true }), 'party')).rejects.toThrow('at the same member');
     fault = 'reset';
     expect(await inPython('party', servers)).toContain('at the same member');
     fault = 'reset';
-    expect(await post(await connected({ servers: proxyUrl }), 'party')).toMatchObject({ id: before + 1 });
+    expect(await post(await connected({ servers: proxyUrl, unverified: true }), 'party')).toMatchObject({
+      id: before + 1,
+    });
     fault = 'reset';
     expect(await inPython('party', [proxyUrl])).toBe(`${before + 1} ${before + 1}`);
   });

@@ -31,7 +31,7 @@ def same_call():
         "again": failure(first.tickets.set_budget, "daily", 10),
         "stranger": failure(stranger.tickets.set_budget, "daily", 10),
         "before": stranger.tickets.budgets(),
-        "unsigned": Swarm(server).changes.list(),
+        "unsigned": Swarm(server, unverified=True).changes.list(),
         "second": second.tickets.set_budget("daily", 10),
         "watched": next(applied),
     }

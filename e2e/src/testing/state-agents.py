@@ -12,7 +12,7 @@ from concordat_client import Key, StateError, Swarm, read, verify_key
 
 scene, manner, folder, *servers = sys.argv[1:]
 genesis = read(f"{folder}/genesis.json")
-swarm = Swarm(*servers, genesis=genesis if manner == "signed" else None)
+swarm = Swarm(*servers, genesis=genesis) if manner == "signed" else Swarm(*servers, unverified=True)
 state, home = swarm.state, f"{scene}/{manner}/"
 TEXT = '\0\b\t\n\x1f"\\/\x7f\x80\u00e9\u2028\u2029\ufeff\U0001f600'
 

@@ -20,7 +20,7 @@ from concordat_client.tickets.arguments import arguments_text, action_digest
 
 scene, given, manner, folder, *servers = sys.argv[1:]
 genesis = read(f"{folder}/genesis.json")
-agent = Swarm(*servers, genesis=genesis if manner == "signed" else None)
+agent = Swarm(*servers, genesis=genesis) if manner == "signed" else Swarm(*servers, unverified=True)
 
 
 def party(name):

@@ -37,7 +37,7 @@ export class Workload {
   static async prepare(swarm: Swarm, connectClient: ConnectClient, keylessUrl: string): Promise<Workload> {
     const nats = await connectClient();
     const http = await connectClient({ servers: swarm.members.map(({ url }) => url) });
-    const keyless = await connectClient({ servers: keylessUrl, genesis: undefined });
+    const keyless = await connectClient({ servers: keylessUrl, genesis: undefined, unverified: true });
     const operator = await connectClient({ privateKey: swarm.operator.privateKey });
     await operator.state.setLimits({ history_bytes: 1024 * KIB });
     await operator.tickets.setPolicy({

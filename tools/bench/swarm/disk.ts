@@ -80,7 +80,7 @@ const growth = (engine: EngineName, workload: Workload, calls: number): Promise<
     } = workload;
     const rounds = clients === 1 ? calls : Math.ceil(calls / 4);
     const options = {
-      none: { genesis: undefined, swarm: swarm.genesis.swarm },
+      none: { genesis: undefined, unverified: true, swarm: swarm.genesis.swarm },
       loaded: { privateKey: swarm.operator.privateKey },
     };
     const connected: SwarmClient[] = [];

@@ -172,4 +172,11 @@ export const CONTEXTS = [
       test(RECOVERY, 'a successor below protocol 4 cannot start from a snapshot that has rules for admitted clients'),
     ],
   },
+  {
+    name: 'client-unverified-by-default',
+    section: '20',
+    rule: 'A client without a genesis connects only if its caller passes `unverified`.',
+    patches: [patch('client/swarm/trust', 'unverified = false', 'unverified = options.genesis === undefined')],
+    killers: [test('client/swarm/connect')],
+  },
 ];

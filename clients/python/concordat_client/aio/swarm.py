@@ -74,6 +74,7 @@ class AsyncSwarm:
         ca: str | os.PathLike[str] | None = None,
         members: Sequence[MemberAddress] | None = None,
         access_key: Key | None = None,
+        unverified: bool = False,
     ) -> None:
         self._blocking = Swarm(
             *servers,
@@ -85,6 +86,7 @@ class AsyncSwarm:
             ca=ca,
             members=members,
             access_key=access_key,
+            unverified=unverified,
         )
         self.events = self._blocking.events
 

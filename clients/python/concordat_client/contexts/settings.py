@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -14,11 +14,10 @@ from ..authorities import read_authorities
 from ..ed25519 import Key
 from ..epochs import EpochPin, swarm_id_of
 from ..files import read, read_key
-from ..user_folders import setting
 from .context_file import Context, context_error, read_parsed
 from .resolver import resolve_context
 
-DEFAULT_SERVER = "http://127.0.0.1:8002"
+_PASS_GENESIS = 'pass genesis=concordat_client.read("genesis.json"), or a `context` in place of the addresses'
 
 
 class Settings(NamedTuple):
@@ -85,18 +84,37 @@ def context_settings(context: Context, own: Settings) -> Settings:
         raise context_error(f"the context {context.file} cannot be used: {failed}") from None
 
 
-def resolve_settings(selector: str | os.PathLike[str] | None, own: Settings) -> Settings:
-    """Completes the options from the selected context, unless they name a swarm themselves."""
+def check_trust(own: Settings, unverified: bool) -> None:
+    """Raises TypeError unless the caller has chosen either a genesis or `unverified`."""
+    if own.genesis is not None:
+        if not isinstance(own.genesis, Mapping) or not own.genesis:
+            raise TypeError(f"genesis: must be the content of the file; {_PASS_GENESIS}")
+        if unverified:
+            raise TypeError("unverified: cannot be combined with `genesis`; remove one of them")
+        return
+    for name in "pin", "key", "access_key":
+        if getattr(own, name) is not None:
+            raise TypeError(f"{name}: requires the genesis; {_PASS_GENESIS}")
+    if not unverified:
+        problem = "genesis: is missing, so the client cannot verify responses"
+        raise TypeError(f"{problem}; {_PASS_GENESIS}. To trust whichever member responds, pass `unverified=True`")
+
+
+def resolve_settings(selector: str | os.PathLike[str] | None, own: Settings, unverified: bool) -> Settings:
+    """Completes the options from the selected context, unless they have their own addresses."""
+    if not isinstance(unverified, bool):
+        raise TypeError("unverified: must be True or False")
+    if selector is None and (own.servers or own.members):
+        if own.members and not (own.genesis and (own.access_key or own.key)):
+            raise TypeError("members: requires `genesis`, and the `key` or `access_key` that a party has admitted")
+        check_trust(own, unverified)
+        return own
+    if unverified:
+        raise TypeError("unverified: requires an address, and no `context`, which always supplies a genesis")
     named = {"servers": own.servers or None, "members": own.members, "genesis": own.genesis, "ca": own.ca}
     given = [name for name, value in named.items() if value is not None]
-    if selector is not None and given:
-        raise TypeError(f"{given[0]}: cannot be combined with `context`, which supplies it")
-    if selector is not None or (not given and setting("CONCORDAT_CONTEXT")):
+    if not given:
         return context_settings(resolve_context(selector), own)
-    if own.members and not (own.genesis and (own.access_key or own.key)):
-        raise TypeError("members: requires `genesis`, and the `key` or `access_key` that a party has admitted")
-    if own.servers or own.members:
-        return own
-    if own.ca is not None or own.members is not None:
-        raise TypeError(f"{'members' if own.ca is None else 'ca'}: requires an address; omit it to use a context")
-    return own._replace(servers=[DEFAULT_SERVER])
+    if selector is None:
+        raise TypeError(f"{given[0]}: requires an address; omit it to use a context")
+    raise TypeError(f"{given[0]}: cannot be combined with `context`, which supplies it")

@@ -59,7 +59,7 @@ class Session:
         take_nonce: Callable[[], int] | None,
         is_key_given: bool,
     ) -> None:
-        self._members, self._proofs, self._has_genesis, self._has_key = members, proofs, bool(genesis), bool(key)
+        self._members, self._proofs, self._has_genesis = members, proofs, bool(genesis)
         self._identity = (genesis, key) if genesis and key else None
         self._turns = turns = Turns(members)
         self._confirmer: EpochConfirmer = EpochConfirmer(
@@ -101,7 +101,6 @@ class Session:
 
     @property
     def leases(self) -> Leases:
-        self._check_key()
         return self._leases
 
     @property
@@ -135,7 +134,6 @@ class Session:
 
     def run(self, request: Json, timeout: float) -> Any:
         """Submits a request for ordering, and returns its result."""
-        self._check_key()
         check_seconds("timeout", timeout)
         result = self._run(request, timeout)
         self._reached = result.get("revision", self._reached)
@@ -362,7 +360,3 @@ class Session:
         except (SwarmError, VerificationError):
             return
         check_reached(revision, current)
-
-    def _check_key(self) -> None:
-        if self._has_key and not self._has_genesis:
-            raise ValueError("signing with `key` also requires `genesis`, because a signature covers the swarm id")

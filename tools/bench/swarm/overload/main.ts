@@ -134,7 +134,7 @@ async function measure(kind: Kind, swarm: Swarm, connectClient: ConnectClient): 
   const connection = await connectNats({ servers: swarm.nats.url, noAsyncTraces: true });
   const calls = await Promise.all(
     Array.from({ length: kind.clients ?? 4 }, async (_, index) => {
-      const keyless = kind.keyless && { genesis: undefined, swarm: swarm.genesis.swarm };
+      const keyless = kind.keyless && { genesis: undefined, unverified: true, swarm: swarm.genesis.swarm };
       return kind.prepare(
         await connectClient({ servers: serversOf(index), ...keyless }),
         swarm.member(index).url,

@@ -73,6 +73,8 @@ export function contextOptions(context: NamedContext, own: ConnectOptions = {}):
 export function resolveOptions({ context, ...own }: ConnectOptions): ConnectOptions {
   // `servers: process.env.MISSING` must be an error, and must not select another swarm.
   if (context === undefined && ('servers' in own || 'members' in own)) return own;
+  if (own.unverified === true)
+    throw new TypeError('unverified: requires `servers`, and no `context`, which always supplies a genesis');
   const conflict = (['servers', 'members', 'genesis', 'ca', 'swarm'] as const).find((name) => own[name] !== undefined);
   if (conflict === undefined) return contextOptions(resolveContext(context, process.env), own);
   throw new TypeError(

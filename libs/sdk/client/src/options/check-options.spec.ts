@@ -107,6 +107,7 @@ describe('an option that would change the result', () => {
 describe('an option that is a getter of a class', () => {
   it('is read by connect, which would otherwise select the local swarm', async () => {
     class Settings {
+      readonly unverified = true;
       get servers(): string {
         return 'http://127.0.0.1:1';
       }
@@ -179,8 +180,8 @@ describe('any other unknown option', () => {
     await (await client.state.lease(9_000)).revoke(extra);
     await new ConcordatHealthIndicator(client).isHealthy('swarm', extra);
     ConcordatModule.forRootAsync({ useFactory: () => ({}), ...extra });
-    await (await connect({ servers: 'http://127.0.0.1:1', brokerFiles: extra, ...extra })).close();
-    await connectInBrowser({ servers: 'http://127.0.0.1:1', ...extra }).close();
+    await (await connect({ servers: 'http://127.0.0.1:1', unverified: true, brokerFiles: extra, ...extra })).close();
+    await connectInBrowser({ servers: 'http://127.0.0.1:1', unverified: true, ...extra }).close();
     expect(callsWarnedAbout('extra')).toEqual([
       ...['tickets.awaitApproval', 'the request for a ticket', 'withTicket', 'a function of withTicket'],
       ...['state.lock', 'lock.release', 'lease.revoke', 'isHealthy', 'ConcordatModule.forRootAsync'],

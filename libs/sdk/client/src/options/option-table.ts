@@ -3,7 +3,7 @@ const LINK = [...CALL, 'headers'] as const;
 const PROPOSE = [...CALL, 'category', 'priority', 'metadata'] as const;
 const LOCK = [...CALL, 'ttlMs', 'waitMs', 'value'] as const;
 const APPROVAL_WAIT = [...CALL, 'waitMs', 'onWaiting'] as const;
-const BROWSER_CONNECT = ['servers', 'genesis', 'pin', 'privateKey', 'clientId', 'token'] as const;
+const BROWSER_CONNECT = ['servers', 'genesis', 'unverified', 'pin', 'privateKey', 'clientId', 'token'] as const;
 
 /**
  * The options of each public call, under the name that messages use for it. The call's `checkOptions` does not compile

@@ -113,14 +113,14 @@ describe('a client with a faulty member', () => {
       await servers.start(response(200, '{"batches":[null]}')),
       await servers.start(response(200, batches)),
     ];
-    const client = await connect({ servers: addresses });
+    const client = await connect({ servers: addresses, unverified: true });
     expect((await client.watch({ after: 0 }).next()).value).toMatchObject({ cursor: 1 });
   });
 
   it.each(['watch', 'events'] as const)('ends a pending %s stream when the client is closed', async (kind) => {
     let onAsked: RawAnswer = () => undefined;
     const asked = new Promise<Parameters<RawAnswer>[0]>((resolve) => (onAsked = resolve));
-    const client = await connect({ servers: await servers.start((socket) => onAsked(socket)) });
+    const client = await connect({ servers: await servers.start((socket) => onAsked(socket)), unverified: true });
     const next = (kind === 'watch' ? client.watch({ after: 0 }) : client.events(['decided'])).next();
     const socket = await asked;
     const disconnected = new Promise((resolve) => socket.once('close', resolve));

@@ -1,22 +1,23 @@
 import { portableClientSigner, portablePrimitives } from '@concordat/crypto/portable';
-import { genesisFromJson } from '@concordat/protocol';
 import { browserEpochStore } from '../epochs/browser-epoch-store';
 import { checkedPin, type EpochPin } from '../epochs/epoch-pin';
 import { checkOptions } from '../options/check-options';
 import { HttpLink } from './links/http-link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import { SwarmClient } from './swarm-client';
-import { checkedClientId } from './trust';
+import { checkedClientId, checkedGenesis } from './trust';
 
 /** The options of {@link connect} in a browser. */
 export interface BrowserConnectOptions {
   /** One or more member addresses, such as `http://127.0.0.1:8002`. */
   readonly servers: string | readonly string[];
-  /**
-   * The swarm's parsed genesis.json, from a source that you trust. Without it, members sign requests on your behalf,
-   * and the client does not verify responses.
-   */
+  /** The swarm's parsed genesis.json, from a source that you trust. Addresses require it, or `unverified`. */
   readonly genesis?: unknown;
+  /**
+   * Connects to `servers` without a genesis. Members then sign requests on your behalf, and the client verifies
+   * nothing, so one faulty member can deceive it.
+   */
+  readonly unverified?: boolean | undefined;
   /**
    * The oldest epoch whose signatures are accepted, such as `{ epoch: 3 }`. Set it if members' signing keys from
    * earlier epochs were stolen. Requires `genesis`.
@@ -44,14 +45,12 @@ const openSocket: OpenSocket = (url, protocols) => new WebSocket(url, protocols)
  */
 export function connect(options: BrowserConnectOptions): SwarmClient {
   checkOptions('browser connect', options);
-  const { servers, genesis: json, pin, privateKey, token } = options;
+  const { servers, pin, privateKey, token } = options;
   const clientId = checkedClientId(options);
   const link = new HttpLink(typeof servers === 'string' ? [servers] : servers, openSocket, token);
   if (pin !== undefined) checkedPin(pin);
-  if (json === undefined && pin !== undefined)
-    throw new TypeError('pin: requires the genesis, from which epochs are verified');
-  if (json === undefined) return new SwarmClient({ link });
-  const genesis = genesisFromJson(json);
+  const genesis = checkedGenesis(options, "pass `genesis`, the swarm's parsed genesis.json");
+  if (genesis === undefined) return new SwarmClient({ link });
   const primitives = portablePrimitives(genesis.table.signatureScheme);
   const signer = portableClientSigner(genesis, privateKey);
   const sessions = { createSession: () => portableClientSigner(genesis), isKeyShared: privateKey !== undefined };

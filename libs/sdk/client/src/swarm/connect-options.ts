@@ -21,17 +21,19 @@ export interface ConnectOptions {
   readonly members?: readonly MemberEndpoint[] | undefined;
   /** The path of the admitted key that the client proves to `members`. Default: the key with which it signs. */
   readonly accessKeyFile?: string | undefined;
-  /**
-   * The swarm's parsed genesis.json, from a source that you trust. Without it, members sign requests on your behalf,
-   * and the client does not verify responses.
-   */
+  /** The swarm's parsed genesis.json, from a source that you trust. Addresses require it, or `unverified`. */
   readonly genesis?: unknown;
+  /**
+   * Connects to `servers` without a genesis. Members then sign requests on your behalf, and the client verifies
+   * nothing, so one faulty member can deceive it.
+   */
+  readonly unverified?: boolean | undefined;
   /**
    * The oldest epoch whose signatures are accepted, such as `{ epoch: 3 }`. Set it if members' signing keys from
    * earlier epochs were stolen. Requires `genesis`.
    */
   readonly pin?: EpochPin | undefined;
-  /** The swarm's name. Required only to connect over NATS without a genesis. */
+  /** The swarm's name. Required only to connect over NATS with `unverified`. */
   readonly swarm?: string;
   /**
    * The private key that identifies the client, in the swarm's signature scheme. For Ed25519 it is a 32-byte seed.

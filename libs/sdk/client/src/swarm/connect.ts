@@ -1,7 +1,7 @@
 import { CALLER_HEADER } from '@concordat/api/routes';
 import { verifierPrimitives } from '@concordat/crypto';
 import { brokerAccess, brokerAddresses, connectBus, moveToReadyMember } from '@concordat/nats';
-import { genesisFromJson, merged } from '@concordat/protocol';
+import { merged } from '@concordat/protocol';
 import { WebSocket } from 'ws';
 import { resolveOptions } from '../contexts/context-options';
 import { checkOptions, copyOptions } from '../options/check-options';
@@ -14,20 +14,21 @@ import { type FetchText, quickFetch } from './links/local-fetch';
 import { isBrokerUrl } from './links/member-address';
 import { NatsLink } from './links/nats-link';
 import { SwarmClient } from './swarm-client';
-import type { Trust } from './trust';
-import { checkWithoutGenesis, trustOf } from './trust-of';
+import { checkedClientId, checkedGenesis, type Trust } from './trust';
+import { trustOf } from './trust-of';
 
 export type { ConnectOptions };
 
 /**
  * Connects to a swarm over HTTP or NATS. It waits for the broker, if there is one, but not for a member.
  *
- * With a genesis, the client signs its requests and verifies the responses. It accepts a signed result only if a quorum
- * has confirmed the epoch within the last 30 s, and requests that confirmation in the background.
+ * The client signs its requests, and verifies the responses against the genesis, unless you pass `unverified`. It
+ * accepts a signed result only if a quorum has confirmed the epoch within the last 30 s, and requests that confirmation
+ * in the background.
  *
- * @throws A BusConnectError if no broker responds, a TypeError for conflicting options, a KeyFileError or
- * BrokerFileError for an unusable file, a SwarmError for an unusable context,
- * or the error of `genesisFromJson` for an invalid genesis.
+ * @throws A BusConnectError if no broker responds, a TypeError for conflicting options or a missing genesis, a
+ * KeyFileError or BrokerFileError for an unusable file, a SwarmError for an unusable context, or the error of
+ * `genesisFromJson` for an invalid genesis.
  * @example
  * ```ts
  * const swarm = await connect({ context: 'planner/context.json' });
@@ -39,8 +40,13 @@ export async function connect(given: ConnectOptions = {}): Promise<SwarmClient> 
   checkOptions('connect', given);
   checkOptions('connect.brokerFiles', given.brokerFiles);
   const options = resolveOptions(copyOptions('connect', given));
-  const genesis = options.genesis === undefined ? undefined : genesisFromJson(options.genesis);
-  if (genesis === undefined) checkWithoutGenesis(options);
+  if ([options.servers ?? [], options.members ?? []].flat().length === 0)
+    throw new TypeError('servers: at least one is needed');
+  checkedClientId(options);
+  const genesis = checkedGenesis(
+    options,
+    "pass `genesis`, the swarm's parsed genesis.json, or a `context` in place of the addresses",
+  );
   const trust = genesis && trustOf(genesis, verifierPrimitives(genesis.table.signatureScheme), options);
   const link = await linkOf(options, trust);
   return new SwarmClient({ link, confirmsAtOnce: true, ...(trust === undefined ? {} : { trust }) });
@@ -58,11 +64,10 @@ function asOneCaller(fetchText: FetchText): FetchText {
 }
 
 async function linkOf(options: ConnectOptions, trust: Trust | undefined): Promise<SwarmLink> {
-  const { servers = [], members = [], brokerFiles = {} } = options;
+  const { servers = [], brokerFiles = {} } = options;
   const genesis = trust?.genesis;
   const swarm = genesis?.swarm ?? options.swarm;
   const urls = [servers].flat();
-  if (urls.length + members.length === 0) throw new TypeError('servers: at least one is needed');
   if (!urls.some(isBrokerUrl))
     return createHttpLink(options, trust, (ca) => ({
       fetch: asOneCaller(quickFetch(ca)),

@@ -16,13 +16,11 @@ export interface TrustOptions {
 
 type OwnKey = Pick<TrustOptions, 'privateKey' | 'clientId'>;
 
-function keyOf(options: TrustOptions, genesis: Genesis | undefined): OwnKey {
+function keyOf(options: TrustOptions, genesis: Genesis): OwnKey {
   const { privateKey, keyFile } = options;
   checkedClientId(options);
   if (keyFile === undefined) return options;
   if (privateKey !== undefined) throw new TypeError('keyFile: pass either keyFile or privateKey, not both');
-  if (genesis === undefined)
-    throw new TypeError('keyFile: requires the genesis, because a signature covers the swarm id');
   return keyIn('keyFile', keyFile, genesis);
 }
 
@@ -31,14 +29,6 @@ function keyIn(option: string, file: string, { table }: Genesis): OwnKey {
   if (key.scheme !== table.signatureScheme)
     throw new TypeError(`${option}: the key is for ${key.scheme}, but the swarm signs with ${table.signatureScheme}`);
   return key;
-}
-
-/** Throws a TypeError if an option is set that requires a genesis. */
-export function checkWithoutGenesis(options: TrustOptions): void {
-  keyOf(options, undefined);
-  if (options.pin === undefined) return;
-  checkedPin(options.pin);
-  throw new TypeError('pin: requires the genesis, from which epochs are verified');
 }
 
 /** Creates a client's identity in a swarm. Throws a TypeError or a KeyFileError for an unusable option. */

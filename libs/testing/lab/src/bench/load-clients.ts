@@ -35,7 +35,11 @@ export async function createCallers(
   genesis: Genesis,
   servers: readonly string[],
 ): Promise<LoadClient[]> {
-  const swarm = await connect({ servers, swarm: genesis.swarm, ...(signed && { genesis: genesisToJson(genesis) }) });
+  const swarm = await connect({
+    servers,
+    swarm: genesis.swarm,
+    ...(signed ? { genesis: genesisToJson(genesis) } : { unverified: true }),
+  });
   const parsed = values.map((text): unknown => JSON.parse(text));
   let sent = 0;
   return Array.from({ length: clients }, () => ({ send: () => swarm.decide(parsed[sent++ % VALUES]).then(() => 1) }));
