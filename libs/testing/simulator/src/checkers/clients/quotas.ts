@@ -123,6 +123,8 @@ export class QuotaChecker {
     const steps = request.op === 'txn' ? (request[isElse ? 'else' : 'then'] ?? []) : keyStepsOf(request);
     const written = new Set<unknown>(steps.filter(({ op }) => op === 'put').map(({ key }) => key));
     for (const items of ['keys', 'leases', 'claims', 'tickets'] as const) {
+      // `checkFree` knows which keys pass to the party.
+      if (items === 'keys' && request.op === 'free_client') continue;
       const of = (census: Census): ReadonlyMap<string | number, { readonly account: string }> => census[items];
       for (const [name, { account: found }] of of(after)) {
         const old = of(before).get(name)?.account;
