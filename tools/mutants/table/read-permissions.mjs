@@ -212,7 +212,7 @@ export const READ_PERMISSIONS = [
       'undefined',
     ],
   ]),
-  ...killedBy(test(ROUTES, 'the metrics name budgets only to readers while a restricted client is admitted'), [
+  ...killedBy(test(ROUTES, 'the metrics show the names and amounts of budgets only to readers'), [
     [
       'scrapes-anonymously',
       'Public metrics name no budget.',

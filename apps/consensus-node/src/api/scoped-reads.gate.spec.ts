@@ -216,17 +216,16 @@ describe("a restricted client's WebSocket", () => {
   });
 });
 
-it('the metrics name budgets only to readers while a restricted client is admitted', async () => {
+it('the metrics show the names and amounts of budgets only to readers', async () => {
   const scrape = async (authorization: string): Promise<string> => {
-    const { tickets, clients } = member.shared.view;
-    metrics.tickets.sample(tickets, member.now(), clients.hasRestricted);
+    metrics.tickets.sample(member.shared.view.tickets, member.now());
     return (await app.inject({ url: '/metrics', headers: { authorization } })).body;
   };
   expect(await scrape('auditor')).toContain(SECRET);
   expect(await scrape('agent')).not.toContain(SECRET);
-  expect(await scrape('nobody')).toContain('ticket_budget_limit{budget="#1"} 7');
+  expect(await scrape('nobody')).toContain('ticket_budget_limit{budget="#1"} 100');
   operate({ op: 'revoke_client', id: reader });
-  expect(await scrape('nobody')).toContain(SECRET);
+  expect(await scrape('nobody')).not.toContain(SECRET);
 });
 
 it('a question cannot name a reader before protocol 4', () => {

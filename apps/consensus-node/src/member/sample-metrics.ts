@@ -51,8 +51,8 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     for (const stage of BALLOT_STAGES) metrics.ballots.set(stage, stages.filter((each) => each === stage).length);
     metrics.state.sample(member.shared.view);
     metrics.shares.sample(sharesOfMembers(member.shared.view.clients, member.committee.table, member.now()));
-    metrics.tickets.sample(member.shared.view.tickets, member.now(), member.shared.view.clients.hasRestricted);
-    metrics.apps.sample(member.shared.view.deployedApps, member.shared.view.clients.hasRestricted);
+    metrics.tickets.sample(member.shared.view.tickets, member.now());
+    metrics.apps.sample(member.shared.view.deployedApps);
     sampleSwarm(metrics, member);
     counts.traffic.publish(metrics);
   });

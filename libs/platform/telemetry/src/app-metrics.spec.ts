@@ -8,8 +8,8 @@ const CALL = { op: 'call_app', app: 'shop', function: 'run', input: '[]' } as co
 let bench: Bench;
 let metrics: NodeMetrics;
 
-async function series({ isPublic = false, areNamesPrivate = false } = {}): Promise<string[]> {
-  metrics.apps.sample(bench.state.deployedApps, areNamesPrivate);
+async function series({ isPublic = false } = {}): Promise<string[]> {
+  metrics.apps.sample(bench.state.deployedApps);
   return (await metrics.scrape(isPublic)).body.split('\n').filter((line) => line.startsWith('app_'));
 }
 
@@ -53,13 +53,12 @@ describe('the metrics of applications', () => {
     expect(await series()).toEqual([]);
   });
 
-  it('show private names only to a reader', async () => {
+  it('show names only to a reader', async () => {
     bench.ask('ann', CALL);
     bench.ask('operator', { ...DEPLOY, app: 'auction' });
-    const shown = await series({ isPublic: true, areNamesPrivate: true });
+    const shown = await series({ isPublic: true });
     expect(shown).toContain('app_calls_total{application="#1",kind="call"} 1');
     expect(shown.join()).not.toMatch(/shop|auction/);
-    expect((await series({ areNamesPrivate: true })).join()).toContain('shop');
-    expect((await series({ isPublic: true })).join()).toContain('shop');
+    expect((await series()).join()).toContain('shop');
   });
 });

@@ -30,8 +30,7 @@ export function createAppMetrics({ registry }: Pick<Meters, 'registry'>) {
 
   /** By the revision of the first deployment. They are plain numbers, because prom-client hashes labels on each use. */
   let totals = new Map<number, Totals>();
-  /** Undefined while the names are public. */
-  let aliases: ReadonlyMap<string, number> | undefined;
+  let aliases: ReadonlyMap<string, number> = new Map();
 
   return {
     count(result: AppResult): void {
@@ -42,19 +41,18 @@ export function createAppMetrics({ registry }: Pick<Meters, 'registry'>) {
       totals.set(result.app.created, own);
       dropOldest(totals, TOTALS_MAX);
     },
-    /** Replaces each private name in a scrape. A position would move a counter to another series after a deployment. */
+    /** Replaces each name in a scrape. A position would move a counter to another series after a deployment. */
     withoutNames(body: string): string {
-      if (aliases === undefined) return body;
       return body.replaceAll(
         /\bapplication="([^"]*)"/g,
-        (_, name: string) => `application="#${aliases?.get(name) ?? 0}"`,
+        (_, name: string) => `application="#${aliases.get(name) ?? 0}"`,
       );
     },
     /** Replaces all series, so that exactly the deployed applications have some. */
-    sample(deployed: readonly AppIdentity[], areNamesPrivate: boolean): void {
+    sample(deployed: readonly AppIdentity[]): void {
       const before = totals;
       totals = new Map();
-      aliases = areNamesPrivate ? new Map(deployed.map(({ name, created }) => [name, created])) : undefined;
+      aliases = new Map(deployed.map(({ name, created }) => [name, created]));
       for (const metric of [calls, failures, steps]) metric.reset();
       for (const { name: application, created } of deployed) {
         const own = before.get(created) ?? noTotals();

@@ -313,7 +313,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
     sampleBeforeScrape: meters.sampleBeforeScrape,
     scrape: async (isPublic = false): ReturnType<typeof meters.scrape> => {
       const { contentType, body } = await meters.scrape();
-      return { contentType, body: isPublic ? apps.withoutNames(tickets.withoutNames(body)) : body };
+      return { contentType, body: isPublic ? apps.withoutNames(tickets.withoutBudgetData(body)) : body };
     },
   };
 }

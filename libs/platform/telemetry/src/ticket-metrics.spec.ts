@@ -10,6 +10,7 @@ import {
 } from '@concordat/protocol';
 import { encodeStateRequest, isFailure, SharedState, type StateRequest } from '@concordat/shared-state';
 import { createMeters } from './meters';
+import { createMetrics } from './metrics';
 import { createTicketMetrics } from './ticket-metrics';
 
 const keyOf = (name: string): Uint8Array => hash(asciiBytes(name));
@@ -79,6 +80,19 @@ describe('ticket metrics', () => {
     // The budget's time window has ended, so the spent amount is reported as 0, even though no request has arrived
     // since.
     expect((await scrape(state, 60_000)).join()).not.toContain('ticket_budget_spent');
+  });
+
+  it('show neither the name nor an amount of a budget in a public scrape', async () => {
+    const { state, run, end } = stateOf();
+    run({ op: 'set_budget', name: 'pay', limit: 500_000, window_ms: 60_000 });
+    end('a', 129_900, 'done');
+    const metrics = createMetrics();
+    metrics.tickets.sample(state.tickets, 0);
+    expect((await metrics.scrape(true)).body.match(/^ticket_budget.*/gm)).toEqual([
+      'ticket_budget_limit{budget="#1"} 100',
+      'ticket_budget_spent{budget="#1"} 26',
+      'ticket_budget_reserved{budget="#1"} 0',
+    ]);
   });
 
   it("count each finished ticket exactly once, even if a state transfer replaces the member's state between scrapes", async () => {

@@ -67,27 +67,31 @@ export function createTicketMetrics({
     oldest.set((nowMs - askedAt) / 1_000);
   };
 
-  /** The names of all budgets in ascending order, or undefined while the names are public. */
-  let privateNames: readonly string[] | undefined;
+  /** All budgets, in ascending order of their names. */
+  let all: ReturnType<TicketView['budgets']['all']> = [];
 
   return {
-    /** Replaces each private budget name in a scrape with its position. All members agree on it, so alerts still work. */
-    withoutNames(body: string): string {
-      const names = privateNames;
-      if (names === undefined) return body;
-      return body.replaceAll(/\bbudget="([^"]*)"/g, (_, name: string) => `budget="#${names.indexOf(name) + 1}"`);
+    /**
+     * Replaces each budget's name in a scrape with its position, and each amount with a whole percentage of the limit.
+     * All members agree on both, so alerts still work.
+     */
+    withoutBudgetData(body: string): string {
+      return body.replaceAll(/\bbudget="([^"]*)"(.*) (\S+)$/gm, (_, name: string, rest: string, amount: string) => {
+        const index = all.findIndex((budget) => budget.name === name);
+        const limit = all[index]?.limit ?? 0;
+        return `budget="#${index + 1}"${rest} ${limit === 0 ? 0 : Math.round((100 * Number(amount)) / limit)}`;
+      });
     },
     /**
      * Updates the ticket metrics. `nowMs` is the wall-clock time in milliseconds since 1970. Log time is not used,
      * because it does not advance in an idle swarm.
      */
-    sample(view: TicketView, nowMs: number, areNamesPrivate = false): void {
+    sample(view: TicketView, nowMs: number): void {
       countOpen(view.registry.open, nowMs);
       countEnded(view.registry.ended);
       const active = view.halts.all;
       for (const scope of HALT_SCOPES) halts.set(scope, active.filter((halt) => halt.scope === scope).length);
-      const all = view.budgets.all(nowMs);
-      privateNames = areNamesPrivate ? all.map(({ name }) => name) : undefined;
+      all = view.budgets.all(nowMs);
       const fullest = fullestBudgets(all, BUDGETS_MAX);
       for (const amount of AMOUNTS) {
         budgets[amount].reset();

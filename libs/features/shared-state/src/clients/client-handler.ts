@@ -61,10 +61,6 @@ export class ClientHandler implements ClientsView {
     return { closed, default_shares: defaults, ...(byParty !== undefined && { owners_by_party: byParty }) };
   }
 
-  get hasRestricted(): boolean {
-    return this.parts.registry.hasRestricted;
-  }
-
   get(client: string): AdmittedClient | undefined {
     const { registry } = this.parts;
     return client.includes('/') ? registry.byName(client) : registry.byKey(client);

@@ -1,5 +1,5 @@
 import { dropOldest, utf8Bytes, utf8Text } from '@concordat/protocol';
-import { decodeJson, encodeJson, inSpace, later, storageKeyOf } from '../layout';
+import { encodeJson, inSpace, later, storageKeyOf } from '../layout';
 import type { Store } from '../store';
 import { admissionsAccount } from './accounts';
 import { fullName, readClient } from './client-record';
@@ -11,7 +11,6 @@ const CACHED_MAX = 4096;
 export const RECORD_STEPS = 8;
 const NOTHING = new Uint8Array(0);
 
-const isRestricted = (client?: AdmittedClient): boolean => client?.role === 'restricted' && client.state === 'admitted';
 const nameKey = (name: string): Uint8Array => storageKeyOf('clientName', name);
 /** A space sorts before all characters of a name, so the index is in the order of the names. */
 const positionOf = (client: AdmittedClient): string => `${fullName(client)} ${client.id}`;
@@ -24,23 +23,12 @@ export const recordBytes = (client: AdmittedClient): number =>
 /** Stores and indexes the records of admitted clients (Spec §17.1). A record is never deleted. */
 export class ClientRegistry {
   private readonly cache = new Map<string, AdmittedClient>();
-  /** The number of restricted clients that are not revoked. They are counted when the number is first needed. */
-  private restricted: number | undefined;
   /** False while no key was ever replaced. Most swarms then need no second lookup for each request. */
   hasReplacedKeys: boolean;
 
   constructor(private readonly store: Store) {
     const [first] = store.below(inSpace('clientKey').bytes());
     this.hasReplacedKeys = first !== undefined;
-  }
-
-  get hasRestricted(): boolean {
-    if (this.restricted === undefined) {
-      this.restricted = 0;
-      for (const [, stored] of this.store.below(inSpace('client').bytes()))
-        this.restricted += Number(isRestricted(decodeJson(stored) as AdmittedClient));
-    }
-    return this.restricted > 0;
   }
 
   byId(id: string): AdmittedClient | undefined {
@@ -94,7 +82,6 @@ export class ClientRegistry {
     const client = { ...changed, revision: ++store.revision };
     const { id, party, state } = client;
     const before = this.byId(id);
-    if (this.restricted !== undefined) this.restricted += Number(isRestricted(client)) - Number(isRestricted(before));
     if (before !== undefined) this.remove(before);
     const account = admissionsAccount(party);
     store.set(storageKeyOf('client', id), encodeJson(client), account);

@@ -191,8 +191,6 @@ export interface ClientOutcomes {
 /** Read-only access to one member's current copy of the admitted clients. */
 export interface ClientsView {
   readonly rules: AccessRules;
-  /** True while a client that is not revoked has the role `restricted`. */
-  readonly hasRestricted: boolean;
   /** Looks up a client by its id, the id of any key that it has had, or its full name. A name refers to the client that took it last. */
   get(client: string): AdmittedClient | undefined;
   status(client: AdmittedClient, time: number): ClientStatus;

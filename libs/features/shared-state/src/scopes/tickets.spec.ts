@@ -100,11 +100,3 @@ it('a restricted client sees only the policies, budgets and halts that concern i
     expect(bench.run('eve', { op: 'upload_arguments', kind, key: 'k', data: 'AA' }).reason).toBe('kind_outside_scope');
   }
 });
-
-it('the state reports restricted clients until the last one is revoked or has another role', () => {
-  expect(bench.state.clients.hasRestricted).toBe(true);
-  for (const name of NAMES.slice(1)) bench.revokeClient('n1', name);
-  expect(bench.state.clients.hasRestricted).toBe(true);
-  bench.admit('n1', 'agent', { role: 'reader' });
-  expect(bench.state.clients.hasRestricted).toBe(false);
-});

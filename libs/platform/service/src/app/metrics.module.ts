@@ -5,7 +5,7 @@ import { CONFIG, type ServiceConfig } from './process.module';
 /** The part of an app's metrics that its API uses. */
 export interface Metrics {
   readonly emits: { inc(outcome: EmitOutcome): void };
-  /** With `isPublic`, the response omits the names that only a reader may see. */
+  /** With `isPublic`, the response omits the names and amounts that only a reader may see. */
   scrape(isPublic?: boolean): Promise<{ readonly contentType: string; readonly body: string }>;
 }
 
