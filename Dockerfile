@@ -22,6 +22,7 @@ RUN install -d -o 10001 -g 10001 -m 0700 /swarm /data
 COPY --from=build /packed/${APP} /concordat
 COPY --from=build /source/dist/sbom.cdx.json /source/dist/THIRD-PARTY-LICENSES.txt /source/LICENSE /concordat/
 COPY scripts/healthcheck.mjs scripts/given.mjs /concordat/
+# A service listens on all interfaces, so it starts only with API_TOKENS_FILE or ALLOW_ANONYMOUS=true.
 # The MALLOC_* settings make glibc return freed memory to the operating system after a burst of messages.
 ENV NODE_ENV=production \
   MALLOC_MMAP_THRESHOLD_=65536 \

@@ -39,7 +39,9 @@ x-environment: &environment
   DATA_DIR: /swarm/data
   # Accept only these host names, so that other websites cannot reach the API through DNS rebinding.
   HTTP_NAMES: node-0,node-1,node-2,node-3,node-4,node-5,node-6,orchestrator,security-monitor,validator,memory-logger,${HOST_NAME:-localhost}
-  API_TOKENS_FILE: ${REQUIRE_TOKENS:+/swarm/tokens.json}
+  # Either variable makes tokens required. Without both, the ports are published only on 127.0.0.1, and need no token.
+  API_TOKENS_FILE: ${ADDRESS:+/swarm/tokens.json,}${REQUIRE_TOKENS:+/swarm/tokens.json}
+  ALLOW_ANONYMOUS: 'true' # has no effect with a tokens file
   LOG_LEVEL: ${LOG_LEVEL:-info}
 
 x-member: &member
@@ -78,7 +80,7 @@ x-nats: &nats
     retries: 30
 
 services:
-  # Creates the keys, TLS certificates and broker permissions on the first run. Later runs keep the existing keys.
+  # Creates the keys, tokens, TLS certificates and broker permissions on the first run. Later runs keep the existing keys.
   # CLI_IMAGE may be of an earlier release, so this service uses the command name that all releases know.
   provision:
     image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.7.0}
@@ -235,7 +237,7 @@ services:
       CONCORDAT_CONTEXT: /swarm/context.json
       # The client's key and ticket store must outlast the container.
       HOME: /swarm/home
-      SERVICE_NAMES: node-0,node-1,node-2,node-3,node-4,node-5,node-6,orchestrator,security-monitor,validator,memory-logger,prometheus,grafana
+      SERVICE_NAMES: node-0,node-1,node-2,node-3,node-4,node-5,node-6,orchestrator,security-monitor,validator,memory-logger,prometheus
       CONCORDAT_PAGE_URL: http://${ADDRESS:-127.0.0.1}:8002
       NATS_NKEY_FILE: /swarm/nats.nk
       NATS_TLS_CA_FILE: /swarm/ca.pem
@@ -262,6 +264,7 @@ services:
       - node-5:/identities/node-5:ro
       - node-6:/identities/node-6:ro
 
+  # Prometheus and Grafana have no login for readers, so ADDRESS does not apply to them.
   prometheus:
     <<: *hardened
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
@@ -271,11 +274,11 @@ services:
       - --storage.tsdb.path=/prometheus
       - --storage.tsdb.retention.time=15d
       - --storage.tsdb.retention.size=2GB
-    networks: [api]
+    networks: [api, dashboards]
     volumes:
       - ./observability/prometheus:/etc/prometheus:ro
       - prometheus:/prometheus
-    ports: ['${ADDRESS:-127.0.0.1}:9090:9090']
+    ports: ['127.0.0.1:9090:9090']
   grafana:
     <<: *hardened
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.3.1}
@@ -287,17 +290,19 @@ services:
       # Grafana would send its queries to a proxy, which cannot reach Prometheus. This replaces Docker's noProxy.
       NO_PROXY: &grafana-exceptions prometheus,${NO_PROXY:-}
       no_proxy: *grafana-exceptions
-    networks: [api]
+    # Agents run in the network `api`, and must not reach Grafana's login.
+    networks: [dashboards]
     depends_on: [prometheus]
     volumes:
       - ./observability/grafana/provisioning:/etc/grafana/provisioning:ro
       - ./observability/grafana/dashboards:/var/lib/grafana/dashboards:ro
       - grafana:/var/lib/grafana
-    ports: ['${ADDRESS:-127.0.0.1}:3000:3000']
+    ports: ['127.0.0.1:3000:3000']
 
 networks:
   broker:
   api:
+  dashboards:
 
 volumes:
   authority:

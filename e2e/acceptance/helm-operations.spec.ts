@@ -115,7 +115,7 @@ it('runs the provisioning Job again without the offline keys, and waits for a qu
 });
 
 it('says in `helm test` that its token is missing', async () => {
-  await helm.kubectl('delete secret prod-test-token');
+  await terminal.run(`${UPGRADE} --set api.testTokenSecret=absent`);
   await expect(terminal.run(TEST)).rejects.toThrow('Set api.testTokenSecret');
 });
 

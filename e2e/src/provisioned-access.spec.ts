@@ -27,7 +27,7 @@ async function statusAt(at: number, path: string, headers = {}): Promise<number 
 }
 
 beforeAll(async () => {
-  provisioned = await Provisioned.start(1, ['--tokens']);
+  provisioned = await Provisioned.start(1);
   port = await freePort();
   approverPort = await freePort();
   inside = `https://127.0.0.1:${await freePort()}`;

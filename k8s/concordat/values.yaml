@@ -97,15 +97,20 @@ guards:
 api:
   # If true, members and guards serve HTTPS and WSS, each with its own TLS certificate.
   tls: true
-  # The allowed callers, each as {name, role, token_sha256}. If empty, any caller that can reach the API may propose.
+  # If true, a Job creates the Secret <name>-tokens, whose keys `reader`, `proposer` and `operator` each have a token
+  # with that role. It runs before each installation and upgrade, and never changes an existing Secret.
+  generateTokens: true
+  # Your own tokens, each as {name, role, token_sha256}. They are valid besides the generated ones.
   tokens: []
+  # If true, the API needs no token: any caller that can reach it may read and write.
+  allowAnonymous: false
   # How long a terminating pod keeps serving requests, so that load balancers can stop routing to it.
   shutdownDelaySeconds: 5
-  # The name of a Secret whose key `token` contains a proposer's token. `helm test` needs it if `tokens` is set.
+  # The name of a Secret whose key `token` contains a proposer's token. `helm test` needs it if `generateTokens` is false.
   testTokenSecret: ''
   # How long `helm test` waits for a quorum. Keep it below Helm's --timeout, which is 5 minutes by default.
   testWaitSeconds: 180
-  # An Ingress for the whole API. Set `tokens` too. For approvers, use `approverPage` instead.
+  # An Ingress for the whole API. For approvers, use `approverPage` instead.
   ingress:
     enabled: false
     className: ''
@@ -158,6 +163,7 @@ networkPolicy:
   # The labels of namespaces that may connect to the API. {} selects all namespaces. A pod in the release's own
   # namespace needs only the label concordat/client-of: <the release's name>.
   apiFrom: []
-  # The labels of the namespaces in which Prometheus runs.
+  # The labels of the namespaces in which Prometheus runs. They reach the API's port, so this value does not apply with
+  # api.allowAnonymous.
   metricsFrom:
     - kubernetes.io/metadata.name: monitoring

@@ -68,7 +68,7 @@ const EXPECTED = {
     ...sources(
       'k8s/concordat',
       'files',
-      /\/(dashboards\/concordat-.+\.json|rules\/.+\.yml|(take-identity|helm-test)\.cjs)$/,
+      /\/(dashboards\/concordat-.+\.json|rules\/.+\.yml|(take-identity|helm-test|create-tokens)\.cjs)$/,
     ),
   ]),
   compose: below('concordat', [

@@ -45,6 +45,7 @@ const GROUP_OF_KIND = {
 /** These acceptance suites share one cluster. */
 const KUBERNETES_SUITES = [
   'e2e/acceptance/helm.spec.ts',
+  'e2e/acceptance/helm-access.spec.ts',
   'e2e/acceptance/helm-operations.spec.ts',
   'e2e/acceptance/helm-upgrade.spec.ts',
 ];

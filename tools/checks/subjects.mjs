@@ -131,7 +131,11 @@ export const NOT_ABOUT_THE_ENGINES = [
 ];
 
 /** These suites run the steps of `up.spec.ts` in other deployments. */
-export const OTHER_DEPLOYMENTS = ['e2e/acceptance/compose.spec.ts', 'e2e/acceptance/parties.spec.ts'];
+export const OTHER_DEPLOYMENTS = [
+  'e2e/acceptance/compose.spec.ts',
+  'e2e/acceptance/compose-access.spec.ts',
+  'e2e/acceptance/parties.spec.ts',
+];
 
 /**
  * Returns the files and directories whose changes do not select a suite or script.

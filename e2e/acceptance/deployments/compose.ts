@@ -17,6 +17,13 @@ export class Compose extends Deployment {
   readonly anonymousStatus = 401;
 
   async install(root: string): Promise<void> {
+    await this.prepare(root);
+    // The test host has built the images.
+    await this.terminal.run(guide('Running with Docker').replace(' --build', ''));
+  }
+
+  /** Copies the files of the release in a checkout, and starts nothing. */
+  async prepare(root: string): Promise<void> {
     // A company's base image may set this variable.
     const proxied = { environment: { NODE_USE_ENV_PROXY: '1' } };
     this.terminal.write('docker-compose.override.yml', {
@@ -24,8 +31,8 @@ export class Compose extends Deployment {
       services: { 'node-0': proxied, orchestrator: proxied, operator: proxied, grafana: { profiles: ['omitted'] } },
     });
     await this.copyFiles(root);
-    // The test host has built the images. An interrupted run may have left volumes.
-    await this.terminal.run('docker compose down --volumes', guide('Running with Docker').replace(' --build', ''));
+    // An interrupted run may have left volumes.
+    await this.terminal.run('docker compose down --volumes');
   }
 
   async upgrade(): Promise<void> {

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { until } from '@concordat/until';
 import { ROOT } from '../../installed/empty-folder';
 import { guideAt } from '../guide';
@@ -7,7 +7,8 @@ import { expectEmptyCluster, removeNamespace } from './cluster-cleanup';
 import { Deployment } from './deployment';
 import { startIngressController, TRAEFIK_VALUES } from './ingress-controller';
 
-const chartGuide = guideAt('k8s/concordat/README.md');
+const GUIDE = 'k8s/concordat/README.md';
+const chartGuide = guideAt(GUIDE);
 
 const OPTIONS =
   /concordat setup provision ([^]+?)\nconcordat/.exec(chartGuide('Generating keys outside the cluster'))?.[1] ?? '';
@@ -31,13 +32,8 @@ export class Helm extends Deployment {
 
   async install(root: string): Promise<void> {
     this.useRelease(root);
-    this.terminal.write('test-host.json', {
-      image: { registry: 'concordat' },
-      members: SMALL,
-      guards: Object.fromEntries(GUARDS.map((name) => [name, SMALL])),
-      nats: { ...SMALL, image: this.terminal.env['NATS_IMAGE'] },
-    });
-    await this.follow(this.guide('Install with tokens').replace('-f prod.yaml', '$& -f test-host.json'));
+    const install = guideAt(join(relative(ROOT, root), GUIDE))('Install with tokens');
+    await this.follow(this.inNamespace(install).replace('-f prod.yaml', '$& -f test-host.json'));
     // The guide describes the command of this checkout.
     this.terminal.installCommand(ROOT);
     await this.connect();
@@ -54,7 +50,7 @@ export class Helm extends Deployment {
   /** A forwarded port ends with its pod, so the load uses the members' Service. */
   async loadContext(): Promise<string> {
     await this.operator(
-      `context add load --replace --from identities/client --token-file test-token.txt --server https://prod-concordat.${this.namespace}:8002`,
+      `context add load --replace --from identities/client --token-file token.txt --server https://prod-concordat.${this.namespace}:8002`,
     );
     return 'load';
   }
@@ -120,9 +116,7 @@ export class Helm extends Deployment {
 
   /** Returns the first code block in a section of the chart's guide, for this namespace. */
   guide(heading: string, language?: string): string {
-    return chartGuide(heading, language)
-      .replace('OPTIONS', OPTIONS)
-      .replace(/\bswarms\b/g, this.namespace);
+    return this.inNamespace(chartGuide(heading, language).replace('OPTIONS', OPTIONS));
   }
 
   /** Runs a block of the guide, and returns the output of its last commands. */
@@ -134,12 +128,23 @@ export class Helm extends Deployment {
     return this.terminal.run(after);
   }
 
+  /** Links the chart of a checkout, and writes the values that it needs on the test host. */
+  useRelease(root: string): void {
+    this.terminal.link('k8s', join(root, 'k8s'));
+    this.terminal.write('test-host.json', {
+      image: { registry: 'concordat' },
+      members: SMALL,
+      guards: Object.fromEntries(GUARDS.map((name) => [name, SMALL])),
+      nats: { ...SMALL, image: this.terminal.env['NATS_IMAGE'] },
+    });
+  }
+
   private async connect(): Promise<void> {
     await this.terminal.run(this.guide('Keys'), this.guide('Connect from your machine'));
     await this.reconnect();
   }
 
-  private useRelease(root: string): void {
-    this.terminal.link('k8s', join(root, 'k8s'));
+  private inNamespace(block: string): string {
+    return block.replace(/\bswarms\b/g, this.namespace);
   }
 }

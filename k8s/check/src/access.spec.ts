@@ -48,6 +48,7 @@ describe("the provisioning Job's files", () => {
       .filter((file) => file.endsWith('/tls.pem'))
       .map((file) => new X509Certificate(readFileSync(`${out}/${file}`)));
     expect(urlsIn(out)).toHaveLength(4 + 2 + 3);
+    expect(readFileSync(`${out}/prod-concordat-nats-0/nats-server.conf`, 'utf8')).toContain('http: "0.0.0.0:8222"');
     for (const { hostname } of urlsIn(out)) {
       expect(services).toContain(hostname);
       expect(certificates.filter((certificate) => certificate.checkHost(hostname))).toHaveLength(1);
@@ -59,6 +60,7 @@ describe("the provisioning Job's files", () => {
     const out = provisioned(chart);
     const others = urlsIn(out).filter(({ protocol }) => protocol !== 'http:');
     expect(others.map(String)).toEqual(['nats://broker.example:4333']);
+    expect(readFileSync(`${out}/nats-0/nats-server.conf`, 'utf8')).toContain('http: "127.0.0.1:8222"');
     const role = JSON.stringify(ofKind(chart.objects, 'Role'));
     expect(readdirSync(out).filter((name) => !role.includes(`"prod-concordat-${name}"`))).toEqual([]);
   });
@@ -89,9 +91,8 @@ describe('the Ingresses', () => {
   });
 
   it('cause a warning if they expose the API without tokens', () => {
-    const tokens = [{ name: 'a', role: 'reader', token_sha256: 'a'.repeat(64) }];
-    expect(render({ api: API }).notes).toContain('WARNING: api.ingress exposes the whole API at api.example.org');
-    expect(render({ api: { ...API, tokens } }).notes).not.toContain('WARNING');
+    expect(render({ api: { ...API, allowAnonymous: true } }).notes).toMatch(/WARNING: .* whole API at api.example.org/);
+    expect(render({ api: API }).notes).not.toContain('WARNING');
   });
 
   it.each([
@@ -153,7 +154,8 @@ describe('the values of release 0.4.0', () => {
   it('work without the newer defaults, as with --reuse-values', () => {
     cpSync(CHART, 'reused', { recursive: true });
     const defaults = parse(readFileSync('reused/values.yaml', 'utf8')) as object;
-    const isNew = (key: string) => ['podSecurityContext', 'approverPage', 'testWaitSeconds'].includes(key);
+    const isNew = (key: string) =>
+      ['podSecurityContext', 'approverPage', 'testWaitSeconds', 'generateTokens', 'allowAnonymous'].includes(key);
     writeFileSync(
       'reused/values.yaml',
       JSON.stringify(defaults, (key, value: unknown) => (isNew(key) ? undefined : value)),

@@ -16,7 +16,7 @@ type Break = readonly [what: string, file: string, from: string, to: string, say
 const TEXTS: readonly Break[] = [
   ['a duplicate YAML key', 'common.yaml', 'metadata:', 'kind: Pod\nmetadata:', 'Map keys must be unique'],
   ['an undefined helper', 'common.yaml', '"concordat.name"', '"concordat.nam"', 'no template "concordat.nam"'],
-  ['an undefined function', 'common.yaml', 'toJson', 'toJSON', 'function "toJSON" not defined'],
+  ['an undefined function', 'tokens.yaml', 'toJson', 'toJSON', 'function "toJSON" not defined'],
   ['wrong indentation', 'common.yaml', 'nindent 4', 'nindent 0', 'expected record, received null'],
 ];
 

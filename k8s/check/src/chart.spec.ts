@@ -135,7 +135,7 @@ describe('the Helm chart', () => {
     const { notes } = renderChart();
     expect(notes).toContain('4 members, of which 1 may fail or be Byzantine');
     expect(notes).toContain('delete secret prod-concordat-operator prod-concordat-authority');
-    expect(notes).toContain('Any caller that can reach the API may propose');
+    expect(notes).toContain('get secret prod-concordat-tokens');
     expect(renderChart([join(VALUES, 'own-secrets.yaml')]).notes).not.toContain('delete secret');
   });
 });

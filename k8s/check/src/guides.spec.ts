@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 const DESTRUCTIVE = /delete (secret|pvc)|concordat setup provision OPTIONS|rm -r|--no-deps/;
 
 it.each([
-  ['k8s/concordat/README.md', 7],
+  ['k8s/concordat/README.md', 8],
   ['docs/operating/docker.md', 4],
 ])('each block of %s that can destroy keys or data stops at its first failure', (path, count) => {
   const page = readFileSync(resolve(__dirname, '../../..', path), 'utf8');

@@ -39,8 +39,8 @@ function volumeErrors(pod: PodTemplate): readonly string[] {
 }
 
 function privilegeErrors(pod: PodTemplate): readonly string[] {
-  const { securityContext: own, automountServiceAccountToken: token, serviceAccountName: account = '' } = pod.spec;
-  const mayAsk = account.endsWith('-provision');
+  const { securityContext: own, automountServiceAccountToken: token } = pod.spec;
+  const mayAsk = pod.kind === 'Job';
   return [
     ...(own?.runAsNonRoot === true && own.runAsUser === 10001 ? [] : ['it may run as root']),
     ...(own?.seccompProfile?.type === 'RuntimeDefault' ? [] : ['it has no seccomp profile']),

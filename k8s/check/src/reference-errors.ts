@@ -103,9 +103,13 @@ function mountErrors({ owner, spec }: PodTemplate, objects: readonly KubernetesO
     secret?.secretName,
     ...(projected?.sources ?? []).map((source) => source.secret?.name),
   ]);
-  const named = secrets.filter((name): name is string => name !== undefined);
+  // The Job for the tokens has the name of its Secret.
+  const named = secrets.filter((name): name is string => name !== undefined && !has('Job', name));
+  const configMaps = volumes
+    .flatMap(({ projected }) => projected?.sources ?? [])
+    .flatMap(({ configMap }) => configMap ?? []);
   const lacking = [
-    ...volumes.filter(({ configMap }) => configMap && !has('ConfigMap', configMap.name)).map(({ name }) => name),
+    ...configMaps.map(({ name = '' }) => name).filter((name) => !has('ConfigMap', name)),
     ...volumes
       .filter(({ persistentVolumeClaim: claim }) => claim && !has('PersistentVolumeClaim', claim.claimName))
       .map(({ name }) => name),

@@ -149,9 +149,38 @@ NATS_TLS_CA_FILE: /swarm/ca.pem
 HTTP_TLS_CERT_FILE: /swarm/tls.pem
 HTTP_TLS_KEY_FILE: /swarm/tls-key.pem
 {{- end }}
-{{- if .Values.api.tokens }}
-API_TOKENS_FILE: /etc/concordat/tokens.json
+{{- if .Values.api.allowAnonymous }}
+ALLOW_ANONYMOUS: 'true'
+{{- else }}
+{{- $generated := and (include "concordat.generatesTokens" .) "/etc/concordat/generated.json" }}
+API_TOKENS_FILE: {{ list $generated (and .Values.api.tokens "/etc/concordat/tokens.json") | compact | join "," }}
 {{- end }}
+{{- end }}
+
+{{/* Returns the name of the Secret with the generated tokens, and of the ConfigMap with api.tokens. */}}
+{{- define "concordat.tokensName" -}}
+{{ include "concordat.name" . }}-tokens
+{{- end }}
+
+{{/* Returns "true" unless api.generateTokens is false. The values of an earlier release lack it. */}}
+{{- define "concordat.generatesTokens" -}}
+{{- if dig "generateTokens" true .Values.api }}true{{ end -}}
+{{- end }}
+
+{{/* Renders the volume with the files of API_TOKENS_FILE. It has only digests, so no member or guard sees a token. */}}
+{{- define "concordat.tokensVolume" -}}
+name: tokens
+projected:
+  sources:
+    {{- if include "concordat.generatesTokens" . }}
+    - secret:
+        name: {{ include "concordat.tokensName" . }}
+        items: [{ key: tokens.json, path: generated.json }]
+    {{- end }}
+    {{- if .Values.api.tokens }}
+    - configMap:
+        name: {{ include "concordat.tokensName" . }}
+    {{- end }}
 {{- end }}
 
 {{/* Renders environment variables from a list of maps. Later maps override earlier maps, even with an empty value. */}}

@@ -63,7 +63,7 @@ spec:
             - { name: swarm, mountPath: /swarm }
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
-            {{- if $.Values.api.tokens }}
+            {{- if not $.Values.api.allowAnonymous }}
             - { name: tokens, mountPath: /etc/concordat, readOnly: true }
             {{- end }}
       volumes:
@@ -82,10 +82,8 @@ spec:
           {{- else }}
           emptyDir: { sizeLimit: 64Mi }
           {{- end }}
-        {{- if $.Values.api.tokens }}
-        - name: tokens
-          configMap:
-            name: {{ $name }}-tokens
+        {{- if not $.Values.api.allowAnonymous }}
+        - {{- include "concordat.tokensVolume" $ | nindent 10 }}
         {{- end }}
 {{- if $values.storage }}
 ---

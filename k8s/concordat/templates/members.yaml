@@ -112,7 +112,7 @@ spec:
             {{- if .Values.identities.snapshotVolume }}
             - { name: snapshot, mountPath: /snapshot, readOnly: true }
             {{- end }}
-            {{- if .Values.api.tokens }}
+            {{- if not .Values.api.allowAnonymous }}
             - { name: tokens, mountPath: /etc/concordat, readOnly: true }
             {{- end }}
       volumes:
@@ -141,10 +141,8 @@ spec:
         {{- if .Values.identities.snapshotVolume }}
         - {{ merge (dict "name" "snapshot") .Values.identities.snapshotVolume | toJson }}
         {{- end }}
-        {{- if .Values.api.tokens }}
-        - name: tokens
-          configMap:
-            name: {{ $name }}-tokens
+        {{- if not .Values.api.allowAnonymous }}
+        - {{- include "concordat.tokensVolume" $ | nindent 10 }}
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

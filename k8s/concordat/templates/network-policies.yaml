@@ -36,9 +36,14 @@ spec:
         - namespaceSelector:
             matchLabels: {{- toYaml . | nindent 14 }}
         {{- end }}
+        {{- /* The metrics share their port with the API, so only the tokens keep Prometheus from the data. */}}
         {{- range .Values.networkPolicy.metricsFrom }}
+        {{- if not $.Values.api.allowAnonymous }}
         - namespaceSelector:
             matchLabels: {{- toYaml . | nindent 14 }}
+        {{- else if and $.Values.monitoring.enabled (not (has . $.Values.networkPolicy.apiFrom)) }}
+        {{- fail (printf "with api.allowAnonymous, the namespaces %s could use the whole API: move them from networkPolicy.metricsFrom to networkPolicy.apiFrom, or require tokens" (toJson .)) }}
+        {{- end }}
         {{- end }}
   egress:
     {{- include "concordat.dnsEgress" . | nindent 4 }}

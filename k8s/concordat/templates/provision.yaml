@@ -1,5 +1,4 @@
 {{- if .Values.identities.provision }}
-{{- $name := printf "%s-provision" (include "concordat.name" .) }}
 {{- $api := include "concordat.name" . }}
 {{- $operators := int (include "concordat.operators" .) }}
 {{- if gt (int .Values.identities.operatorThreshold) $operators }}
@@ -20,67 +19,11 @@
 {{- $servers = append $servers (printf "%s-nats-%d" $api $index) }}
 {{- end }}
 {{- end }}
-{{- $hook := dict "helm.sh/hook" "pre-install" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ $name }}
-  labels: {{- include "concordat.labels" (list $ "provision") | nindent 4 }}
-  annotations: {{- merge (dict "helm.sh/hook-weight" "-10") $hook | toYaml | nindent 4 }}
-automountServiceAccountToken: false
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  name: {{ $name }}
-  labels: {{- include "concordat.labels" (list $ "provision") | nindent 4 }}
-  annotations: {{- merge (dict "helm.sh/hook-weight" "-10") $hook | toYaml | nindent 4 }}
-rules:
-  # The Job may create Secrets, but not change or delete them. Kubernetes cannot restrict `create` to specific names.
-  - apiGroups: ['']
-    resources: [secrets]
-    verbs: [create]
-  - apiGroups: ['']
-    resources: [secrets]
-    verbs: [get]
-    resourceNames:
-      {{- range include "concordat.identities" . | fromYamlArray }}
-      - {{ include "concordat.secret" (list $ .) }}
-      {{- end }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  name: {{ $name }}
-  labels: {{- include "concordat.labels" (list $ "provision") | nindent 4 }}
-  annotations: {{- merge (dict "helm.sh/hook-weight" "-9") $hook | toYaml | nindent 4 }}
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: Role
-  name: {{ $name }}
-subjects:
-  - kind: ServiceAccount
-    name: {{ $name }}
-    namespace: {{ .Release.Namespace | quote }}
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: {{ $name }}
-  labels: {{- include "concordat.labels" (list $ "provision") | nindent 4 }}
-  annotations: {{- merge (dict "helm.sh/hook-weight" "0") $hook | toYaml | nindent 4 }}
-spec:
-  backoffLimit: 6
-  activeDeadlineSeconds: 600
-  template:
-    metadata:
-      labels: {{- include "concordat.labels" (list $ "provision") | nindent 8 }}
-    spec:
-      {{- omit (include "concordat.pod" . | fromYaml) "automountServiceAccountToken" "serviceAccountName" | toYaml | nindent 6 }}
-      automountServiceAccountToken: true
-      serviceAccountName: {{ $name }}
-      # Restart a failed container in the same pod, so that it reuses the keys that were already generated.
-      restartPolicy: OnFailure
+{{- $secrets := list }}
+{{- range include "concordat.identities" . | fromYamlArray }}
+{{- $secrets = append $secrets (include "concordat.secret" (list $ .)) }}
+{{- end }}
+{{ include "concordat.secretsJob" (list $ "provision" "pre-install" $secrets) }}
       initContainers:
         {{- /* The image may be of an earlier release, so both containers use the names that all releases know. */}}
         - name: provision

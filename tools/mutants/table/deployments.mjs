@@ -6,6 +6,27 @@ const STORE = 'provisioning/kubernetes/store-secrets';
 /** Mutants of the rules that limit what a deployment exposes. */
 export const DEPLOYMENTS = [
   {
+    name: 'anonymous-beyond-loopback',
+    section: '13.1',
+    rule: 'Beyond loopback, a process serves anonymous callers only with ALLOW_ANONYMOUS.',
+    patches: [patch('service/access/access-policy', 'exposure === undefined || allowsAnonymous', 'true')],
+    killers: [test('service/access/access-policy')],
+  },
+  {
+    name: 'metrics-show-budget-amounts',
+    section: '13.1',
+    rule: 'Public metrics show no amount of a budget.',
+    patches: [patch('telemetry/ticket-metrics', 'Math.round((100 * Number(amount)) / limit)', 'amount')],
+    killers: [test('telemetry/ticket-metrics')],
+  },
+  {
+    name: 'broker-monitoring-is-public',
+    section: '16',
+    rule: "Outside Kubernetes, the broker's monitoring port is only on loopback.",
+    patches: [patch('provisioning/broker-config', "'0.0.0.0' : '127.0.0.1'", "'0.0.0.0' : '0.0.0.0'")],
+    killers: [test('cli/commands/deployment/nats-config')],
+  },
+  {
     name: 'approver-port-serves-api',
     section: '13.7',
     rule: "The approvers' port serves no other route.",

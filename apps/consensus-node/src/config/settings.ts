@@ -213,6 +213,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   HTTP_TLS_KEY_FILE: '',
   ...PAGE_DEFAULTS,
   API_TOKENS_FILE: '',
+  ALLOW_ANONYMOUS: 'false',
   CLIENT_REQUESTS_PER_SECOND: '1000',
   CORS_ORIGINS: '',
   PHASE_TIMEOUT_MS: String(phaseTimeoutMs),

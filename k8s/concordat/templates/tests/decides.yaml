@@ -29,12 +29,13 @@ spec:
         - { name: no_proxy, value: '*' }
         - { name: MEMBERS, value: '{{ .Values.members.replicas | default .Values.members.founders }}' }
         - { name: WAIT_SECONDS, value: '{{ .Values.api.testWaitSeconds | default 180 }}' }
-        {{- with .Values.api.testTokenSecret }}
         - name: CONCORDAT_TOKEN
           valueFrom:
             # Without `optional`, the pod would not start, and have no log that names the cause.
-            secretKeyRef: { name: {{ . }}, key: token, optional: true }
-        {{- end }}
+            secretKeyRef:
+              name: {{ .Values.api.testTokenSecret | default (include "concordat.tokensName" .) }}
+              key: {{ empty .Values.api.testTokenSecret | ternary "proposer" "token" }}
+              optional: true
       resources:
         requests: { cpu: 50m, memory: 128Mi }
         limits: { memory: 384Mi }

@@ -4,7 +4,7 @@ import { GUARD_ROLES } from '@concordat/guards';
 import { guardCredentials } from '@concordat/local-swarm';
 import { operatorThresholdOf, type Genesis } from '@concordat/protocol';
 import { genesisText, keyFileOf, makeKey, OPERATOR_KEY, usageError } from '@concordat/tooling';
-import { hasApiTokens, writeApiTokens } from './api-tokens';
+import { hasApiTokens, TOKEN_FILE, writeApiTokens } from './api-tokens';
 import type { Subject } from './authority';
 import { checkAuthorityReplacement } from './authority-check';
 import { brokerConfig } from './broker-config';
@@ -32,7 +32,7 @@ export interface ProvisionOptions extends Founding {
   readonly natsUrl?: string;
   /** True if the broker's certificate is from an authority that clients already trust. */
   readonly natsPublicCa?: boolean;
-  /** True if the operator and the clients get API tokens. */
+  /** True if the operator and the clients get API tokens even for the Helm chart, which generates its own. */
   readonly tokens?: boolean;
   /** Members that will join later. */
   readonly join: readonly string[];
@@ -51,6 +51,8 @@ export interface Provisioned {
   /** The paths of new or changed files. Empty if everything already existed. */
   readonly written: readonly string[];
   readonly isAuthorityReplaced: boolean;
+  /** The file with the operator's API token, if there is one. */
+  readonly tokenFile: string | undefined;
 }
 
 /** The directory of the certificate authority. It is only needed to issue more TLS certificates. */
@@ -92,14 +94,25 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       );
   }
   const system = nkeyIn(files, join(out, 'operator', 'nats-system.nk'));
+  const isInKubernetes = names.isOfChart && options.natsUrl === undefined;
   for (const server of servers) {
     const file = join(out, server, 'nats-server.conf');
     files.keep(
       file,
-      brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain, replaces: file }),
+      brokerConfig({
+        genesis,
+        identities,
+        system,
+        server,
+        servers,
+        store,
+        jetstreamDomain,
+        isInKubernetes,
+        replaces: file,
+      }),
     );
   }
-  const tokens = options.tokens ?? hasApiTokens(out);
+  const tokens = options.tokens === true || !names.isOfChart || hasApiTokens(out);
   if (tokens) writeApiTokens(files, out, identities);
   names.save(files, out);
   writeContexts(files, out, genesis, { ...options, members, clients, names, tokens });
@@ -108,6 +121,7 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
     identities: [...identities.map(({ name }) => name), ...servers],
     written: files.written,
     isAuthorityReplaced,
+    tokenFile: tokens ? join(out, 'operator', TOKEN_FILE) : undefined,
   };
 }
 

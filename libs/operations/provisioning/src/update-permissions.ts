@@ -1,5 +1,5 @@
 import { GUARDS } from '@concordat/local-swarm';
-import { routeAddress, userText } from './broker-config';
+import { monitoringText, routeAddress, userText } from './broker-config';
 import { type BrokerRole } from './identities';
 
 const ROLES: readonly BrokerRole[] = ['member', ...GUARDS, 'operator', 'client'];
@@ -9,6 +9,8 @@ const GENERATED_USER = new RegExp(
   String.raw`^ {6}# ([\w-]+): (${ROLES.join('|')})\s+\{\s+nkey: (U[A-Z2-7]{55})\s+permissions \{\s+publish ${SUBJECTS}\s+subscribe ${SUBJECTS}\s+\}\s+\}`,
   'gm',
 );
+
+const GENERATED_MONITORING = /^http: "(?:0\.0\.0\.0|127\.0\.0\.1):8222"/m;
 
 interface UpdatedConfig {
   readonly text: string;
@@ -25,10 +27,10 @@ function withAdvertisedRoute(config: string): string {
 }
 
 /**
- * Gives the generated users in a broker configuration the permissions that their roles have in this release. It needs
- * no key, and keeps all other text, such as users that an administrator has added.
+ * Gives the generated users in a broker configuration the permissions that their roles have in this release, and
+ * the monitoring port its address. It needs no key, and keeps all other text, such as users that an administrator has added.
  */
-export function updatePermissions(config: string): UpdatedConfig {
+export function updatePermissions(config: string, isInKubernetes = false): UpdatedConfig {
   const users: string[] = [];
   const removed: string[] = [];
   const domain = /^ {2}domain: "([\w-]+)"/m.exec(config)?.[1];
@@ -41,5 +43,10 @@ export function updatePermissions(config: string): UpdatedConfig {
       if (!updated.includes(subject)) removed.push(`${name} ${subject}`);
     return updated;
   });
-  return { text: users.length === 0 ? text : withAdvertisedRoute(text), users, removed };
+  if (users.length === 0) return { text, users, removed };
+  return {
+    text: withAdvertisedRoute(text).replace(GENERATED_MONITORING, monitoringText(isInKubernetes)),
+    users,
+    removed,
+  };
 }

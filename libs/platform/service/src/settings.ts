@@ -118,10 +118,12 @@ export const COMMON_SETTINGS = {
   /** PEM file of the private key for `HTTP_TLS_CERT_FILE`. */
   HTTP_TLS_KEY_FILE: z.string().default(''),
   /**
-   * JSON file that lists each caller's name, role and token digest. Changes apply without a restart. If unset, any
-   * caller may read and propose.
+   * JSON file, or comma-separated files, with each caller's name, role and token digest. Changes apply without a
+   * restart. Required if `HTTP_HOST` or `HTTP_NAMES` is not local.
    */
   API_TOKENS_FILE: z.string().default(''),
+  /** Start without `API_TOKENS_FILE` even then. Any caller may then read and propose. */
+  ALLOW_ANONYMOUS: flagSetting.default(false),
   /**
    * HTTP rate limit per client. A client is identified by its key or token, or else by its address. 0 means no limit.
    */

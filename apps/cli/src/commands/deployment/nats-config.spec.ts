@@ -73,6 +73,17 @@ describe('concordat setup nats-config', () => {
     expect([...out.matchAll(/ advertise: "(.*)"/g)].map(([, address]) => address)).toEqual(expected);
   });
 
+  it.each([
+    [{}, '0.0.0.0', '127.0.0.1'],
+    [{ KUBERNETES_SERVICE_HOST: 'kubernetes.invalid' }, '127.0.0.1', '0.0.0.0'],
+    [{}, '192.0.2.1', '192.0.2.1'],
+  ])('with the environment %j, updates the monitoring address %s to %s', async (env, before, after) => {
+    const current = readFileSync(at('all', 'a', 'nats-server.conf'), 'utf8');
+    expect(current).toContain('http: "127.0.0.1:8222"');
+    writeFileSync(at('monitoring.conf'), current.replace('127.0.0.1:8222', `${before}:8222`));
+    expect((await run(['nats-config', '--update', at('monitoring.conf')], env)).out).toContain(`http: "${after}:8222"`);
+  });
+
   it('warns if a configuration has no user to update', async () => {
     writeFileSync(at('own.conf'), 'port: 4222\n');
     const { exitCode, out, err } = await run(['nats-config', '--update', at('own.conf')]);

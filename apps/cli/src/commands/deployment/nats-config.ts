@@ -67,7 +67,7 @@ export function registerNatsConfig(program: Command, session: Session): void {
     .addOption(
       new Option(
         '--update <file>',
-        'start from this generated configuration, and only give its users the permissions of this release',
+        'start from this generated configuration, and only apply the permissions and the monitoring address of this release',
       ).conflicts([
         'member',
         'guard',
@@ -84,7 +84,7 @@ export function registerNatsConfig(program: Command, session: Session): void {
     .action(session.action((options: NatsConfigOptions) => write(options, session)));
 }
 
-function generate(options: NatsConfigOptions): Generated {
+function generate(options: NatsConfigOptions, isInKubernetes: boolean): Generated {
   const { system, natsServer: servers, natsStore: store, jetstreamDomain } = options;
   if (system === undefined) throw usageError("required option '--system <nkey>' not specified");
   const genesis = readGenesisFile(options.genesis);
@@ -104,6 +104,7 @@ function generate(options: NatsConfigOptions): Generated {
     servers,
     store,
     jetstreamDomain,
+    isInKubernetes,
     replaces: options.out,
   });
   return { text, server, users: identities.map(({ name }) => name) };
@@ -113,13 +114,15 @@ const readConfig = (file: string): string => readText(file, 'configuration', CON
 
 function write(options: NatsConfigOptions, session: Session): ExitCode {
   const { update, out } = options;
+  // Kubernetes sets this variable in every pod.
+  const isInKubernetes = Boolean(session.env['KUBERNETES_SERVICE_HOST']);
   const source = update === undefined ? undefined : readConfig(update);
   const {
     text,
     server,
     users,
     removed = [],
-  }: Generated = source === undefined ? generate(options) : updatePermissions(source);
+  }: Generated = source === undefined ? generate(options, isInKubernetes) : updatePermissions(source, isInKubernetes);
   if (users.length === 0) session.output.warning('the configuration has no generated user, so it is unchanged.');
   if (removed.length > 0)
     session.output.warning(

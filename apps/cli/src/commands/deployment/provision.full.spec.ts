@@ -58,11 +58,13 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
     }
   });
 
-  it("keeps issuing tokens in later runs, keeps an added entry, and withdraws a removed client's", async () => {
+  it("issues tokens by default, keeps an added entry, and withdraws a removed client's", async () => {
     const at = (path: string): string => join(temporary.path, 'tokens', path);
     const entriesOf = (node: string) =>
       JSON.parse(readFileSync(at(`${node}/tokens.json`), 'utf8')) as { name: string }[];
-    await provision('tokens', '--tokens', '--client', 'client', 'gone');
+    const { out } = await provision('tokens', '--client', 'client', 'gone');
+    expect(JSON.parse(out)).toMatchObject({ token_file: at('operator/token') });
+    expect(out).not.toContain(readFileSync(at('operator/token'), 'utf8').trim());
     writeFileSync(at('node-0/tokens.json'), JSON.stringify([...entriesOf('node-0'), { name: 'own' }]));
     rmSync(at('gone'), { recursive: true });
     await provision('tokens', '--join', 'node-1');
@@ -80,17 +82,17 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
     const { exitCode, err } = await provision('all', '--nats-server', 'broker', '--host', '10.0.0.7');
     expect([exitCode, err]).toEqual([EXIT.done, '']);
     const folder = join(temporary.path, 'all');
-    const guard = [...COMMON, ...SERVER, 'key.json'].sort();
+    const guard = [...COMMON, ...SERVER, 'key.json', 'tokens.json'].sort();
     expect(
       Object.fromEntries(readdirSync(folder).map((name) => [name, readdirSync(join(folder, name)).sort()])),
     ).toEqual({
-      'node-0': [...COMMON, ...SERVER, 'key.json'].sort(),
+      'node-0': [...COMMON, ...SERVER, 'key.json', 'tokens.json'].sort(),
       orchestrator: guard,
       'security-monitor': guard,
       'memory-logger': guard,
-      validator: [...COMMON, ...SERVER].sort(),
-      operator: [...COMMON, 'context.json', 'nats-system.nk', 'operator.json'].sort(),
-      client: [...COMMON, 'context.json'].sort(),
+      validator: [...COMMON, ...SERVER, 'tokens.json'].sort(),
+      operator: [...COMMON, 'context.json', 'nats-system.nk', 'operator.json', 'token'].sort(),
+      client: [...COMMON, 'context.json', 'token'].sort(),
       broker: ['ca.pem', 'nats-server.conf', ...SERVER],
       authority: ['ca-key.pem', 'ca.pem'],
     });
@@ -178,8 +180,12 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
     await provision('again', ...options);
     const after = contents(folder);
     const changed = Object.keys(after).filter((path) => after[path] !== before[path] && !path.startsWith('authority/'));
-    // The broker's configuration must list the client's new key.
-    expect(changed.sort()).toEqual(['broker/nats-server.conf', 'client/nats.nk', 'validator/tls.pem']);
+    // The broker's configuration must list the client's new key, and each service its new token.
+    const services = ['node-0', 'orchestrator', 'security-monitor', 'validator', 'memory-logger'];
+    const lists = services.map((name) => `${name}/tokens.json`);
+    expect(changed.sort()).toEqual(
+      ['broker/nats-server.conf', 'client/nats.nk', 'client/token', 'validator/tls.pem', ...lists].sort(),
+    );
   });
 
   it.each([
@@ -272,7 +278,7 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
     await provision('joining', ...options);
     await provision('joining', ...options, '--join', 'late');
     const folder = join(temporary.path, 'joining');
-    expect(readdirSync(join(folder, 'late')).sort()).toEqual([...COMMON, ...SERVER, 'key.json'].sort());
+    expect(readdirSync(join(folder, 'late')).sort()).toEqual([...COMMON, ...SERVER, 'key.json', 'tokens.json'].sort());
     const config = (): string => readFileSync(join(folder, 'broker', 'nats-server.conf'), 'utf8');
     expect(config()).toContain('bft.local.consensus.late.*');
     // Run `setup provision` again without `--join`. The command must remember the joining node, and so write no files.

@@ -23,7 +23,7 @@ const REPLACED = 'replaced: give every process and client its new files, and res
 export function registerProvision(program: Command, session: Session): void {
   foundingOptions(program.command('provision'), session)
     .description(
-      'Generate the keys, TLS certificates and broker permissions for a whole swarm, with one directory for each identity.',
+      'Generate the keys, API tokens, TLS certificates and broker permissions for a whole swarm, with one directory for each identity.',
     )
     .requiredOption('--out <dir>', 'output directory; existing files are kept')
     .option(
@@ -55,10 +55,7 @@ export function registerProvision(program: Command, session: Session): void {
       ).argParser(natsUrl),
     )
     .option('--nats-public-ca', "the external broker's certificate is publicly trusted; pass it in every run")
-    .option(
-      '--tokens',
-      'give the operator and each client an API token, and each member and guard a tokens.json for API_TOKENS_FILE, also in later runs',
-    )
+    .option('--tokens', 'generate API tokens even with --kubernetes, where the Helm chart has its own')
     .option('--join <id...>', 'nodes that are not in the genesis and will join later', names(subjectToken), [])
     .option('--client <id...>', 'names of the clients; each gets a separate nkey', names(subjectToken), ['client'])
     .option('--plain-http', 'write http:// addresses into the contexts, for APIs that are served without TLS')
@@ -74,7 +71,7 @@ export function registerProvision(program: Command, session: Session): void {
 }
 
 async function run(options: Options, session: Session): Promise<ExitCode> {
-  const { genesis, identities, written, isAuthorityReplaced } = await provision(options);
+  const { genesis, identities, written, isAuthorityReplaced, tokenFile } = await provision(options);
   if (options.newAuthority === true && written.length === 0)
     throw new CliError(
       EXIT.no,
@@ -92,6 +89,7 @@ async function run(options: Options, session: Session): Promise<ExitCode> {
     identities,
     written,
     context,
+    token_file: tokenFile ?? null,
     authority_replaced: isAuthorityReplaced,
   };
   session.output.result(value, () =>
@@ -101,6 +99,11 @@ async function run(options: Options, session: Session): Promise<ExitCode> {
       ['swarm', `${genesis.swarm} (${id})`],
       ['written', written.length === 0 ? 'nothing: all files already exist' : `${written.length} files`],
       ['authority', isAuthorityReplaced ? REPLACED : options.newAuthority === true ? 'not replaced' : undefined],
+      ['API token', tokenFile && `${tokenFile}; each client's directory has its own`],
+      [
+        'to require it',
+        tokenFile && 'set API_TOKENS_FILE to the tokens.json in the directory of each member and guard',
+      ],
       ['to use it', commandLine('context', 'add', genesis.swarm, '--from', context, '--use')],
     ]),
   );

@@ -25,7 +25,7 @@ export async function openAccessWarning(sponsor: Sponsor, dir: string): Promise<
   if (url && (await succeeds(connectBus({ url, name: 'concordat party' }).then((bus) => bus.close()))))
     open.push('the broker');
   if (open.length === 0) return undefined;
-  return `the role does not confine this client, because it can call ${open.join(', ')} without credentials: set API_TOKENS_FILE for each member (REQUIRE_TOKENS in Compose, api.tokens in the Helm chart), and use a broker that requires credentials.`;
+  return `the role does not confine this client, because it can call ${open.join(', ')} without credentials: set API_TOKENS_FILE for each member (REQUIRE_TOKENS=true in Compose, api.allowAnonymous=false in the Helm chart), and use a broker that requires credentials.`;
 }
 
 /** The pool's limit of one resource before and after the default shares begin, and what the pool holds. */

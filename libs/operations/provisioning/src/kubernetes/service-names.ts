@@ -25,6 +25,10 @@ export class ServiceNames {
     );
   }
 
+  get isOfChart(): boolean {
+    return this.chart !== undefined;
+  }
+
   save(files: Files, out: string): void {
     if (this.chart !== undefined) files.keep(fileIn(out), `${this.chart.prefix}.${this.chart.namespace}\n`);
   }

@@ -7,7 +7,7 @@ import { refuseApproverPort } from './approver-port';
 import { addressOf } from './call-source';
 import { type Certificate, readCertificate } from './certificate';
 import { clientLimit } from './client-limit';
-import { OriginCheck } from './origin-check';
+import { isLoopback, OriginCheck } from './origin-check';
 
 /** The access policy of an HTTP server: authentication, roles, allowed origins and rate limit. */
 export interface AccessPolicy {
@@ -30,12 +30,15 @@ interface AccessSettings {
   readonly HTTP_HOST?: string;
   readonly HTTP_NAMES?: readonly string[];
   readonly API_TOKENS_FILE?: string;
+  readonly ALLOW_ANONYMOUS?: boolean;
   readonly APPROVER_PORT?: number;
   readonly CORS_ORIGINS?: readonly string[];
   readonly CLIENT_REQUESTS_PER_SECOND?: number;
   readonly HTTP_TLS_CERT_FILE?: string;
   readonly HTTP_TLS_KEY_FILE?: string;
 }
+
+const NOBODY: Access = { who: () => undefined };
 
 /** An access policy that admits every caller, without a rate limit. */
 export const OPEN_ACCESS: AccessPolicy = {
@@ -45,22 +48,38 @@ export const OPEN_ACCESS: AccessPolicy = {
   requestsPerSecond: 0,
 };
 
+/** Returns the setting through which other machines reach the process, if there is one. */
+function exposureOf({ HTTP_HOST: host, HTTP_NAMES: names = [] }: AccessSettings): string | undefined {
+  if (host !== undefined && !isLoopback(host)) return `HTTP_HOST is ${host}`;
+  // A process on the loopback interface needs another name only if a proxy publishes it.
+  const name = names.find((each) => !isLoopback(each));
+  return name === undefined ? undefined : `HTTP_NAMES lists ${name}`;
+}
+
+/** Beyond loopback, callers need credentials unless the settings say otherwise (Spec §13.1). */
+function createAccess(settings: AccessSettings, problems: SettingProblem[]): Access {
+  const { API_TOKENS_FILE: files = '', ALLOW_ANONYMOUS: allowsAnonymous = false } = settings;
+  if (files !== '') return readApiTokens(files, problems) ?? NOBODY;
+  const exposure = exposureOf(settings);
+  if (exposure === undefined || allowsAnonymous) return EVERYBODY;
+  problems.push({
+    key: 'API_TOKENS_FILE',
+    message: `is missing, but ${exposure}, so other machines could read and write without credentials. Set it to the tokens.json that \`concordat setup provision\` creates, or set ALLOW_ANONYMOUS=true to serve every caller`,
+  });
+  return NOBODY;
+}
+
 /** Creates the access policy from the settings. Appends any invalid settings to `problems`. */
 export function createAccessPolicy(
   settings: AccessSettings,
   permissionOf: PermissionOf,
   problems: SettingProblem[],
 ): AccessPolicy {
-  const {
-    HTTP_HOST: host = '',
-    HTTP_NAMES: names = [],
-    API_TOKENS_FILE: file = '',
-    CORS_ORIGINS: origins = [],
-  } = settings;
+  const { HTTP_HOST: host = '', HTTP_NAMES: names = [], CORS_ORIGINS: origins = [] } = settings;
   const certificate = readCertificate(settings, problems);
   return {
     ...(certificate && { certificate }),
-    access: (file === '' ? undefined : readApiTokens(file, problems)) ?? EVERYBODY,
+    access: createAccess(settings, problems),
     approverPort: settings.APPROVER_PORT || undefined,
     permissionOf,
     originCheck: new OriginCheck(host, origins, names),

@@ -43,7 +43,7 @@ class ApiTokens implements Access {
   private bytes: Buffer | undefined;
   private readonly refresh: () => void;
 
-  constructor(private readonly path: string) {
+  constructor(readonly path: string) {
     this.refresh = reloader(path, () => this.load());
     this.refresh();
   }
@@ -92,13 +92,21 @@ class ApiTokens implements Access {
 }
 
 /**
- * Reads the file that API_TOKENS_FILE names. If the file is invalid, appends to `problems` and returns undefined.
+ * Reads the comma-separated files that API_TOKENS_FILE names. If one is invalid, appends to `problems` and returns undefined.
  * Invalid content never causes an exception.
  */
-export function readApiTokens(path: string, problems: SettingProblem[]): Access | undefined {
-  const tokens = new ApiTokens(path);
-  for (const fault of tokens.faults) problems.push({ key: 'API_TOKENS_FILE', message: `${fault} (${path})` });
-  return tokens.faults.length === 0 ? tokens : undefined;
+export function readApiTokens(list: string, problems: SettingProblem[]): Access | undefined {
+  const paths = new Set(list.split(',').map((path) => path.trim()));
+  const files = [...paths].filter((path) => path !== '').map((path) => new ApiTokens(path));
+  const faults = files.flatMap(({ path, faults: own }) => own.map((fault) => `${fault} (${path})`));
+  if (files.length === 0) faults.push('names no file');
+  for (const message of faults) problems.push({ key: 'API_TOKENS_FILE', message });
+  if (faults.length > 0) return undefined;
+  return {
+    who: (authorization) =>
+      files.reduce<Caller | undefined>((found, each) => found ?? each.who(authorization), undefined),
+    problems: () => files.flatMap((each) => each.problems()),
+  };
 }
 
 function entriesIn(json: unknown): Reading {

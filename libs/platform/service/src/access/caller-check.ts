@@ -30,10 +30,7 @@ export interface Access {
   problems?(): readonly Problem[];
 }
 
-/**
- * The access rule if no tokens are configured: any caller that can reach the port may propose. By default the port is
- * reachable only from this machine.
- */
+/** The access rule if no tokens are configured: any caller that can reach the port may propose. */
 export const EVERYBODY: Access = { who: () => ({ name: '', role: 'proposer' }) };
 
 /** Returns whether the caller's role is at least `least`. */

@@ -11,8 +11,11 @@ const LOOPBACK = /^(localhost|.+\.localhost|127\.\d+\.\d+\.\d+|\[::1\]|::1)$/i;
 
 const withoutPort = (host: string): string => host.replace(/:\d*$/, '');
 
+/** Returns whether a host name or an IP address, without a port, belongs to the loopback interface. */
+export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
+
 /** Returns whether a `Host` header, with or without a port, names the local machine. */
-export const isLocalHost = (host: string): boolean => LOOPBACK.test(withoutPort(host));
+export const isLocalHost = (host: string): boolean => isLoopback(withoutPort(host));
 
 const hostOf = (origin: string): string => origin.slice(origin.indexOf('://') + 3).toLowerCase();
 
@@ -40,7 +43,7 @@ export class OriginCheck {
      */
     names: readonly string[] = [],
   ) {
-    this.answersToAll = names.length === 0 && !LOOPBACK.test(listensOn);
+    this.answersToAll = names.length === 0 && !isLoopback(listensOn);
     this.hosts = new Set(origins.map(hostOf));
     this.names = new Set(names.map((name) => name.toLowerCase()));
   }
