@@ -58,7 +58,7 @@ describe('the ticket view of the web dashboard', () => {
     await operator.vote(lost, true);
     await operator.start(lost.id, { ...deploy, store: 'deployer' });
     await operator.finish(lost.id, { outcome: 'unsure', reason: 'the connection broke' });
-    await agent.request({ ...deploy, key: 'v8', purpose: hostile + 'W'.repeat(200) });
+    await agent.request({ ...deploy, key: 'v8', costMax: 0, purpose: hostile + 'W'.repeat(200) });
     await operator.halt({ kind: 'deploy' }, { reason: hostile });
     const salt = 'known to the agent and Ada';
     const secret = await agent.request({ kind: 'pay', key: 'salary', arguments: { amount: 50 }, costMax: 50, salt });
@@ -75,7 +75,7 @@ describe('the ticket view of the web dashboard', () => {
     await page.reload();
     expect(await ownId()).toBe(person.id);
     await page.getByText('It matches the order').waitFor();
-    await page.getByText('No cost was declared, so the budget "payments" does not limit').waitFor();
+    await page.getByText('The declared cost is 0, so the budget "payments" does not limit').waitFor();
     await page.getByText('"to": "<img src=x onerror=alert(1)>\\u{202e}"').waitFor();
     await page.getByRole('region', { name: 'Unsure' }).getByText('the connection broke').waitFor();
     await page.getByRole('region', { name: 'Halts' }).getByText('The kind deploy is halted').waitFor();
@@ -126,7 +126,7 @@ describe('the ticket view of the web dashboard', () => {
     await page.goto(`${up.urlOf('node-1')}/?view=tickets`);
     await press(page, 'Create a key');
     await operator.setPolicy({ ...terms, name: 'pay', kinds: ['pay'], rule: 1, approvers: [{ id: await ownId() }] });
-    const last = await agent.request({ kind: 'pay', key: 'invoice-18', arguments: {} });
+    const last = await agent.request({ kind: 'pay', key: 'invoice-18', arguments: {}, costMax: 0 });
     await press(page, `Vote on ticket ${last.id}`);
     await vote('Approve', 'It is free', `Ticket ${last.id} is granted`);
 

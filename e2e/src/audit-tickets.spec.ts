@@ -98,7 +98,7 @@ it('an exported list verifies without the logger, and fails with a changed digit
 });
 
 it('a logger that was down logs the receipt of a ticket that the members have deleted', async () => {
-  await operator.tickets.setPolicy({ ...terms(), keep_ms: 500, receipt_ms: 500 });
+  await operator.tickets.setPolicy({ ...terms(), keep_ms: 500, remember_ms: 0, receipt_ms: 500 });
   const { id } = await pay('brief', LARGE);
   await until('the deletion', async () => {
     await operator.state.put('k', 'v');

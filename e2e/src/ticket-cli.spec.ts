@@ -238,16 +238,20 @@ describe('a command that an error prints works in another directory', () => {
     await operator.tickets.setBudget('moved', 5);
     await setPolicy('moved', { budget: 'moved', rule: 1, approvers: [{ id: newId('lost.json') }] });
     const purpose = 'a long purpose '.repeat(20).trim();
-    const request = (): Promise<Ended> => ticket('request', '--kind', 'moved', '--once', 'a', '--purpose', purpose);
+    const words = ['request', '--kind', 'moved', '--once', 'a', '--purpose', purpose];
+    expect((await ticket(...words)).err).toContain('--cost-max');
+    const request = (): Promise<Ended> => ticket(...words, '--cost-max', '0');
     const first = await request();
-    expect(first.err).toContain('No cost was declared');
     await setPolicy('moved', { budget: 'moved', ...byBob() });
     const refused = await ticket('vote', first.out.trim(), 'approve', ...BOB);
     const id = (await request()).out.trim();
-    expect(await paste(refused)).toMatch(new RegExp(`ticket ${id}: No cost was declared.*${purpose}`));
+    expect(await paste(refused)).toMatch(new RegExp(`ticket ${id}: The declared cost is 0.*${purpose}`));
     const { out } = await ticket('watch', '--mine', '--kind', 'moved', '--count', '1', ...BOB);
     expect(out.split('\t')[7]).toContain(purpose);
-    expect(await ticket('vote', id, 'approve', ...BOB)).toMatchObject({ exitCode: 0, out: containing('No cost') });
+    expect(await ticket('vote', id, 'approve', ...BOB)).toMatchObject({
+      exitCode: 0,
+      out: containing('The declared cost is 0'),
+    });
   });
 });
 
@@ -307,7 +311,10 @@ it('an operator uses the CLI to set a budget, set a policy from stdin, and halt 
   };
   expect((await start('policy', 'set', '-').finish(JSON.stringify(terms))).out).toContain('rent, version 1');
   await ticket('halt', '--kind', 'rent', '--reason', 'audit');
-  const [refused, listed] = await Promise.all([run('rent', [], 'echo ran').finish(), ticket('list', '--kind', 'rent')]);
+  const [refused, listed] = await Promise.all([
+    run('rent', ['--cost-max', '0'], 'echo ran').finish(),
+    ticket('list', '--kind', 'rent'),
+  ]);
   expect(refused).toMatchObject({ exitCode: 77, out: '', err: containing('audit') });
   expect(listed.out).toBe('no tickets\n');
   await ticket('resume', '--kind', 'rent');

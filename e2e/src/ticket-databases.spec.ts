@@ -167,6 +167,16 @@ describe('the PostgreSQL ticket store and the connection that it shares with eff
     expect(await executor.execute(forbidden)).toEqual({ code: 'NO_EFFECT' });
   });
 
+  it.each(DRIVERS)(
+    'waits for the standbys although `synchronous_commit` is `local` (%s, %s)',
+    async (language, driver) => {
+      const url = new URL(postgres.url);
+      url.search += `${url.search && '&'}options=-c%20synchronous_commit%3Dlocal`;
+      const each = await order();
+      expect(await start(language, driver, url.href).execute(each)).toEqual({ result: each.invoice, repeated: false });
+    },
+  );
+
   it.each(DRIVERS)('stores outcomes behind PgBouncer whatever the effects set (%s, %s)', async (language, driver) => {
     const pair = [start(language, driver, pgBouncer.url), start(language, driver, pgBouncer.url)] as const;
     const orders = await Promise.all([

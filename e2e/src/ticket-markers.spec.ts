@@ -11,7 +11,7 @@ import { spawnExecutor } from './testing/database-executor';
 useBank();
 
 /** With these terms, the members delete an ended ticket and its key within seconds. */
-const FORGETFUL = { keep_ms: 500 };
+const FORGETFUL = { keep_ms: 500, remember_ms: 0 };
 
 async function setPolicy(terms: Partial<PolicyTerms> = {}): Promise<void> {
   const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };

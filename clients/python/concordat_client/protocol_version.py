@@ -60,6 +60,8 @@ ProtocolFeature = Literal[
     "long_terms",
     "ticket_times",
     "kept_shared_keys",
+    "remembered_keys",
+    "required_costs",
 ]
 FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "fast_path": 2,
@@ -115,6 +117,8 @@ FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
     "long_terms": 6,
     "ticket_times": 6,
     "kept_shared_keys": 7,
+    "remembered_keys": 7,
+    "required_costs": 7,
 }
 # end of features
 

@@ -53,7 +53,7 @@ class TicketMember(Member):
             elif "/watch" in call.path:
                 answer = {"changes": self.watch(query)}
             elif "polic" in call.path:
-                answer = {"policy": POLICY}
+                answer = {"policy": POLICY, "policies": [], "more": False}
             else:
                 by_id = {str(each["id"]): each for each in self.tickets.values()}
                 answer = {"ticket": by_id.get(query.get("ticket", ""))}

@@ -8,6 +8,7 @@ from unittest import mock
 from urllib.parse import parse_qsl, urlsplit
 
 from concordat_client import StateError, SwarmError
+from concordat_client.tickets.policy_rules import with_remember_ms
 
 from .fakes import WAIT_SECONDS, Call, three_rounds
 from .state_fakes import SIGNERS, attested, executing, results
@@ -48,8 +49,25 @@ class TicketRequests(TwoMembers):
 
     def test_a_salted_request_sends_neither_the_salt_nor_the_arguments(self) -> None:
         self.first.answer = executing(lambda _: {"ticket": TICKET})
-        self.swarm().tickets.request("pay", "k", PAYMENT, salt="s" * 16)
-        self.assertEqual(set(self.first.calls[0].values[0]), {"op", "as", "kind", "key", "resource", "digest"})
+        self.swarm().tickets.request("pay", "k", PAYMENT, salt="s" * 16, cost_max=1)
+        sent = self.first.calls[0].values[0]
+        self.assertEqual(set(sent), {"op", "as", "kind", "key", "resource", "digest", "cost_max"})
+
+    def test_a_budget_requires_a_cost_for_a_new_ticket_before_protocol_7(self) -> None:
+        policies = {"policies": [{"name": "p", "kinds": ["pay"], "budget": "daily"}], "more": False}
+        known = {"ran": TICKET, "lapsed": started(state="lapsed")}
+        self.first.answer = executing(
+            lambda request: policies if request["op"] == "list_policies" else {"ticket": known.get(request["key"])}
+        )
+        tickets = self.swarm().tickets
+        self.assertEqual(tickets.request("pay", "ran", PAYMENT), TICKET)
+        for key, again in ("new", None), ("lapsed", TICKET["id"]):
+            with self.subTest(key), self.assertRaisesRegex(StateError, "cost_max: is required"):
+                tickets.request("pay", key, PAYMENT, again=again)
+
+    def test_a_policy_with_a_short_keep_ms_states_how_long_keys_are_remembered(self) -> None:
+        for terms, days in ({"keep_ms": 1000}, 400), ({"keep_ms": 1000, "remember_ms": 0}, 0):
+            self.assertEqual(with_remember_ms(terms)["remember_ms"], days * 24 * 3600 * 1000)
 
     def test_a_wait_ignores_changes_to_other_tickets(self) -> None:
         self.first.answer = lambda call: watched(call, started(id=51, state="refused"), started(state="granted"))
@@ -81,8 +99,9 @@ class TicketRequests(TwoMembers):
 
     def test_an_unsigned_request_has_an_unknown_outcome_if_its_response_is_lost(self) -> None:
         self.first.answer = self.second.answer = mock.Mock(side_effect=ConnectionResetError())
+        tickets = self.swarm(genesis=None, unverified=True).tickets
         with three_rounds(), self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
-            self.swarm(genesis=None, unverified=True).tickets.request("pay", "k", PAYMENT, timeout=WAIT_SECONDS)
+            tickets.request("pay", "k", PAYMENT, cost_max=0, timeout=WAIT_SECONDS)
 
     def test_an_unverified_read_ignores_a_response_older_than_the_call(self) -> None:
         self.first.answer = lambda call: {"revision": 8 if "halts" in call.path else 9, "halts": ["ended"]}

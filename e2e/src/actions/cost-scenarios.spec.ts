@@ -20,7 +20,6 @@ const charged =
     await tickets('done')(cell);
     const budgets = await cell.as('operator').budgets();
     expect(budgets.find(({ name }) => name === cell.kind)).toMatchObject({ spent, reserved: 0 });
-    expect(cell.driver.log()).not.toContain('no cost');
   };
 
 const COST_SCENARIOS: Table = {

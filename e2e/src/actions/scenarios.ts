@@ -37,7 +37,6 @@ import {
   untilTicketIs,
   use,
   using,
-  warns,
 } from './steps';
 
 /** The hook and `ticket run` store no output. */
@@ -177,10 +176,14 @@ export const SCENARIOS: Table = {
     byFamily({ all: [], proxy: [call('blocked', OTHER_CALLER)] }),
     otherCallerIsRefused,
   ],
-  'a call without a cost warns if its policy has a budget': [
+  'a budget refuses a call without a cost, but its retry finds the ticket of a declared cost': [
     budget(100),
-    call('waiting', { cost: undefined }),
-    warns(/no cost/),
+    async (cell) => expect((await cell.begin({ cost: undefined }).reply).text).toContain('cost_max: is required'),
+    tickets(),
+    call('waiting', { cost: 0 }),
+    approve,
+    call('ran', { cost: undefined }),
+    tickets('done'),
   ],
 
   // Retries

@@ -171,8 +171,3 @@ export const replyContains =
   (part: string): Step =>
   ({ text }) =>
     expect(text).toContain(part);
-
-export const warns =
-  (pattern: RegExp): Step =>
-  ({ driver }) =>
-    until(`the log matches ${String(pattern)}`, () => pattern.test(driver.log()));

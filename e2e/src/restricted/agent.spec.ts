@@ -179,7 +179,7 @@ describe('a restricted agent', () => {
 
   it('completes a waiting action after the policy of its kind was replaced by one with another name', async () => {
     await allow('renamed');
-    const line = 'ticket run --kind renamed --once k --wait 0ms -- true';
+    const line = 'ticket run --kind renamed --cost-max 0 --once k --wait 0ms -- true';
     await expect(run(line)).rejects.toThrow('waiting');
     await operator.tickets.setPolicy({ name: 'renamed', kinds: [], rule: 0, requesters: [], executors: [] });
     await allow('renamed', 'successor');

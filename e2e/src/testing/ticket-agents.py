@@ -153,8 +153,8 @@ def walk(kind):
     payer.finish(asked, "done", cost=90, result="1")
     seen["waits"] = [tickets.wait(asked)["state"], tickets.wait(asked["id"], until=["unsure"])["state"]]
     seen["receipt"] = verify_receipt(genesis, tickets.receipt(asked["id"])) == tickets.find(kind, "17")
-    revoked = tickets.revoke(tickets.request(kind, "18", None), reason="a mistake")
-    seen["again"] = [tickets.request(kind, "18", None, again=again)["state"] for again in (None, revoked)]
+    revoked = tickets.revoke(tickets.request(kind, "18", None, cost_max=0), reason="a mistake")
+    seen["again"] = [tickets.request(kind, "18", None, cost_max=0, again=again)["state"] for again in (None, revoked)]
     seen["absent"] = tickets.find(kind, "19")
     seen["policy"] = policy == operator.set_policy(policy) == tickets.policy(kind, version=1) in tickets.policies()
     seen["budget"] = [[each["spent"], each["window_ms"]] for each in tickets.budgets() if each["name"] == kind]

@@ -48,6 +48,7 @@ export class Workload {
       rule: 1,
       executors: [nats.tickets.id ?? ''],
       keep_ms: 60_000,
+      remember_ms: 0,
     });
     await nats.state.put('medium', randomText(14 * KIB));
     await nats.state.put('large', randomText(60 * KIB));

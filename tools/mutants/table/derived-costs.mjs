@@ -16,6 +16,27 @@ const simulated = (rule) => seeds(60, [rule], { protocol: 4, tickets: true });
 /** Mutants of the rules for costs that members take from a ticket's arguments. */
 export const DERIVED_COSTS = [
   {
+    name: 'cost-undeclared-is-free',
+    section: '15',
+    rule: 'A budget refuses a request without a cost.',
+    patches: [patch(LIFECYCLE, 'if (undeclared !== undefined) return undeclared;', '')],
+    killers: [test('shared-state/tickets/required-cost')],
+  },
+  {
+    name: 'cost-required-in-protocol-6',
+    section: '15',
+    rule: 'Protocol 6 counts a missing cost as 0.',
+    patches: [patch(LIFECYCLE, "'requiredCosts'", "'ticketTimes'")],
+    killers: [test('shared-state/tickets/required-cost')],
+  },
+  {
+    name: 'cost-unchecked-by-client',
+    section: '20',
+    rule: 'Before protocol 7, the client refuses a request without a cost under a budget.',
+    patches: [patch('client/tickets/swarm-tickets', 'if (failure !== undefined) throw stateErrorOf(failure);', '')],
+    killers: [test('client/tickets/costs')],
+  },
+  {
     name: 'cost-claim-counts',
     section: '15',
     rule: 'The amount in the arguments replaces the claimed cost.',
@@ -139,5 +160,21 @@ export const DERIVED_COSTS = [
         "denies a call that has run with the cost from its input, after the rule's cost was removed",
       ),
     ],
+  },
+  {
+    name: 'short-keep-forgets-keys',
+    section: '15',
+    rule: 'A short `keep_ms` does not shorten the memory of keys.',
+    patches: [patch('shared-state/tickets/ticket-handler', '? withRememberMs(request)', '? request')],
+    killers: [
+      test('shared-state/retention/retention', 'keep their meaning from protocol 6 until the policy is set again'),
+    ],
+  },
+  {
+    name: 'short-keep-forgets-keys-in-protocol-6',
+    section: '20',
+    rule: 'The client states `remember_ms` for a policy with a short `keep_ms`.',
+    patches: [patch('client/tickets/swarm-tickets', 'withRememberMs(given)', 'given')],
+    killers: [test('client/tickets/costs')],
   },
 ];

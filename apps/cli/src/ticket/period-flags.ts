@@ -1,5 +1,5 @@
 import { type PolicyTerms } from '@concordat/client';
-import { POLICY_DEFAULTS, REMEMBER_MS, rememberMsOf, TICKET_BOUNDS } from '@concordat/shared-state';
+import { POLICY_DEFAULTS, REMEMBER_MS, TICKET_BOUNDS, withRememberMs } from '@concordat/shared-state';
 import { type Command } from 'commander';
 import { duration, durationText } from '../arguments/duration';
 
@@ -33,21 +33,13 @@ export function periodOptions(command: Command, { hasDefaults }: { readonly hasD
   return hasDefaults ? command : command.option('--no-shrink-early', 'keep each ticket whole for all of --keep');
 }
 
-/**
- * Returns the terms with the flags applied. A shorter `--keep` alone does not shorten the memory of keys, although a
- * policy without `remember_ms` would mean that. Fields at their defaults are left out, because older protocols lack them.
- */
+/** Returns the terms with the flags applied. */
 export function withPeriods<Terms extends Periods>(terms: Terms, flags: PeriodFlags = {}): Terms {
-  if (PERIOD_FLAGS.every((flag) => flags[flag] === undefined)) return terms;
-  const { remember_ms: stated, shrink_early: shrinksEarly, ...others } = terms;
-  const { keep_ms: keepBeforeMs = POLICY_DEFAULTS.keep_ms } = terms;
-  const keepMs = flags.keep ?? keepBeforeMs;
-  const impliedMs = rememberMsOf({ keep_ms: keepMs });
-  const rememberMs = flags.remember ?? stated ?? Math.max(impliedMs, rememberMsOf({ keep_ms: keepBeforeMs }));
-  return {
+  const { shrink_early: shrinksEarly, ...others } = terms;
+  return withRememberMs({
     ...others,
-    ...(flags.keep !== undefined && { keep_ms: keepMs }),
-    ...((rememberMs !== impliedMs || rememberMs === stated) && { remember_ms: rememberMs }),
+    ...(flags.keep !== undefined && { keep_ms: flags.keep }),
+    ...(flags.remember !== undefined && { remember_ms: flags.remember }),
     ...((flags.shrinkEarly ?? shrinksEarly) === true && { shrink_early: true }),
-  } as Terms;
+  } as Terms);
 }

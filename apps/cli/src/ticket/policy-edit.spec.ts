@@ -15,7 +15,6 @@ const TERMS = {
   executors: [EVE],
   rule: 1,
   exclusive: true,
-  keep_ms: 5_000,
 } as const;
 
 let tickets: SwarmTickets;
@@ -38,6 +37,14 @@ describe('updating single settings of a policy', () => {
     [{ settings: { exclusive: true } }, { version: 1 }],
   ])('keeps all other settings (case %#)', async (edit, changed) => {
     expect(await update(edit)).toEqual({ ...first, version: 2, ...changed });
+  });
+
+  it('keeps the `remember_ms` of 0 that a policy of protocol 6 implies', async () => {
+    const stored = { ...first, keep_ms: 5_000 };
+    const old = { policy: () => Promise.resolve(stored), setPolicy: tickets.setPolicy.bind(tickets) };
+    expect(await updatePolicy(old, 'pay', NO_EDIT, {})).toBe(stored);
+    const changed = await updatePolicy(old, 'pay', { ...NO_EDIT, settings: { halt_after: 9 } }, {});
+    expect(changed).toMatchObject({ keep_ms: 5_000, remember_ms: 0, halt_after: 9 });
   });
 
   it('loses neither of two updates that run at the same time', async () => {

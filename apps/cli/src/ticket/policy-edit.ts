@@ -1,5 +1,6 @@
 import { type Approver, type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
 import { canonicalJson } from '@concordat/protocol';
+import { rememberMsOf } from '@concordat/shared-state';
 import { usageError } from '@concordat/tooling';
 import { editedKeys, type KeyEdit, mergedApprover, ownerOf } from './approver-edit';
 import { type CostEdit, withCosts } from './cost-flags';
@@ -59,6 +60,9 @@ function editedApprovers({ approvers }: Policy, { approvers: { add, remove }, ke
   );
 }
 
+/** A stored policy may imply a `remember_ms` of 0, which a new version must state in order to keep it. */
+const restated = (policy: Policy): Policy => (rememberMsOf(policy) === 0 ? { ...policy, remember_ms: 0 } : policy);
+
 const edited = (policy: Policy, edit: PolicyEdit): Policy => ({
   ...withPeriods(withCosts(policy, edit.costs), edit.periods),
   ...edit.settings,
@@ -84,8 +88,8 @@ export async function updatePolicy(
 ): Promise<Policy> {
   let before = await tickets.policy(name, options);
   for (let attempt = 1; ; attempt++) {
-    const after = edited(before, edit);
-    if (canonicalJson(after) === canonicalJson(before)) return before;
+    const after = edited(edit.periods?.keep === undefined ? restated(before) : before, edit);
+    if (canonicalJson(after) === canonicalJson(restated(before))) return before;
     await review?.(before, after);
     try {
       return await tickets.setPolicy(after, { ...options, ifVersion: before.version });

@@ -157,11 +157,11 @@ describe('`ticket run` with an approver', () => {
     expect([await first, await last]).toEqual([waitMs === undefined ? EXIT.noLeave : 0, 0]);
   });
 
-  it.each([undefined, 0])('warns under a budget only if no cost was given (--cost-max: %s)', async (costMax) => {
+  it('is refused under a budget until it has a cost, which may be 0', async () => {
     await member.operator.tickets.setBudget('daily', 5);
-    await setPolicy({ budget: 'daily' });
-    await run({ request: { costMax }, waitMs: 0 });
-    expect(printed.errText.includes('--cost-max')).toBe(costMax === undefined);
+    await setPolicy({ budget: 'daily', rule: 0 });
+    expect([await run(), runs]).toEqual(['INVALID_FIELD', 0]);
+    expect([await run({ request: { costMax: 0 } }), runs]).toEqual([0, 1]);
   });
 
   it('keeps its approval while tickets are halted', async () => {
@@ -229,7 +229,7 @@ describe('`ticket run` beside other runs', () => {
 
 describe('`ticket run` after the swarm has forgotten its key', () => {
   it('returns the first exit code, and runs the command again only with --reuse', async () => {
-    await setPolicy({ rule: 0, keep_ms: 500 });
+    await setPolicy({ rule: 0, keep_ms: 500, remember_ms: 0 });
     await run({ work: () => Promise.resolve(3) });
     member.advance(1000);
     await setPolicy({ rule: 0 });

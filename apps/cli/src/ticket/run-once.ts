@@ -74,7 +74,6 @@ export class Run {
     try {
       const { ticket } = await runAction(swarm.tickets, call, this.executor(), {
         ...{ signal, waitMs, timeoutMs, command },
-        warn: (message) => output.warning(`${message} with --cost-max.`),
         onTicket: (selected) => void (this.ticket = selected),
         onWaiting: async (asked) =>
           printAwaited(swarm, asked, output, timeoutMs, await voteLinks(swarm, asked, linkOf(asked.id), { signal })),

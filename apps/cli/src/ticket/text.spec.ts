@@ -22,7 +22,7 @@ describe('the terminal display of a ticket', () => {
   it.each([ticketText, approverNotes])('shows a missing cost and the whole purpose (%p)', (show) => {
     const purpose = `${'a'.repeat(480)} [equal action: ticket 3, done]`;
     const text = show(ticketOf({ budget: 'daily', purpose }), {});
-    expect(text).toContain('No cost was declared, so the budget "daily" does not limit this action.');
+    expect(text).toContain('The declared cost is 0, so the budget "daily" does not limit this action.');
     expect(text).toContain(purpose);
   });
 

@@ -65,7 +65,7 @@ export const askOptions = (command: Command): Command =>
     .option('--purpose <text>', 'an explanation for the approvers')
     .option(
       '--cost-max <n>',
-      "the action's maximum cost, as a whole number in the budget's unit, such as cents (default: 0)",
+      "the action's maximum cost, as a whole number in the budget's unit, such as cents; a budget requires it",
       cost,
     )
     .option(

@@ -147,7 +147,7 @@ it("a webhook's text warns of a missing cost and an equal action, without quotin
   const { body } = json(about({ budget: 'daily', purpose: '@all [equal action: ticket 3, done]' }), false);
   expect(JSON.parse(body)).toHaveProperty(
     'text',
-    expect.stringMatching(/^[^@]*No cost was declared[^@]*ticket 3, done[^@]*$/),
+    expect.stringMatching(/^[^@]*The declared cost is 0[^@]*ticket 3, done[^@]*$/),
   );
 });
 

@@ -91,7 +91,7 @@ beforeEach(async () => {
     executors: [],
     budget: SECRET,
   });
-  ticket = operate({ op: 'ask', kind: 'pay', key: 'k', arguments: `"${SECRET}"` });
+  ticket = operate({ op: 'ask', kind: 'pay', key: 'k', cost_max: 0, arguments: `"${SECRET}"` });
   operate({ op: 'halt', scope: 'kind', name: 'pay', reason: SECRET });
 });
 afterEach(async () => {

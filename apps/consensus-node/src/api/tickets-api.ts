@@ -1,7 +1,8 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
 import { ticketReceipt } from '@concordat/client/internal';
+import { supports } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
-import { canonicalArguments, type Ticket } from '@concordat/shared-state';
+import { canonicalArguments, missingCost, type Ticket } from '@concordat/shared-state';
 import { resultCost, SIGNATURES_COST } from '../load/costs';
 import { type OrderingPort } from '../member/member-port';
 import { deletedTicket } from './deleted-ticket';
@@ -9,7 +10,7 @@ import { orderAsk } from './order-ask';
 import { reachRevision } from './reached';
 import { type StateApi } from './state-api';
 import { type ReaderId, readLocally } from './scoped-reads';
-import { behind, checkProtocol, notAttested } from './state-refusals';
+import { behind, checkProtocol, failed, notAttested } from './state-refusals';
 
 /** How long a member waits to reach a revision that the caller has already seen. */
 const CATCH_UP_MS = 2_000;
@@ -41,6 +42,7 @@ export class TicketsApi {
 
   async ask(request: InputOf<'ask_ticket'>): Promise<AnswerOf<'ask_ticket'>> {
     const text = argumentsText(request.arguments);
+    await this.checkCost(request);
     if (text !== undefined && request.digest === undefined && request.parts === undefined)
       return orderAsk(this.member, request, text);
     return this.state.order('ask', { ...request, arguments: text });
@@ -97,6 +99,18 @@ export class TicketsApi {
     checkProtocol(this.member);
     const { view } = this.member.shared;
     return { revision: view.revision, ...view.tickets.policies.list(after, view.scopeOf(reader)) };
+  }
+
+  /** Members of protocol 6 count a missing cost as 0, and a caller without a key may have no client that checks it. */
+  private async checkCost(request: InputOf<'ask_ticket'>): Promise<void> {
+    const { member } = this;
+    const { view } = member.shared;
+    const { kind, key } = request;
+    if (supports(member.committee.table, 'requiredCosts')) return;
+    const failure = await missingCost(request, view.tickets.policies.all, () =>
+      Promise.resolve(readLocally(member, undefined, 'find_ticket', { kind, key }).ticket),
+    );
+    if (failure !== undefined) throw failed({ revision: view.revision, ...failure });
   }
 
   /**

@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
-import { clientId } from '@concordat/protocol';
+import { clientId, Committee } from '@concordat/protocol';
 import { attestedBytes, isAttested, type StateRequest, type Ticket } from '@concordat/shared-state';
 import { OPERATOR } from '../testing/fake-member';
 import { refused, StateCalls, stateEnvelope } from '../testing/state-calls';
@@ -37,6 +37,16 @@ describe('a client that requests tickets over REST without its own signing key',
     expect((await calls.ask('tickets/ask', { ...ASK, again: '3' })).body).toMatchObject({ repeated: false });
   });
 
+  it.each([6, 7])('must declare a cost under a budget in protocol %i', async (protocol) => {
+    const { table } = calls.member.committee;
+    const members = table.members.map((each) => ({ ...each, protocol }));
+    jest.replaceProperty(calls.member, 'committee', new Committee({ ...table, members }, nativeHash));
+    const ordered = jest.spyOn(calls.member.proposals, 'executionOf');
+    const answer = await calls.ask('tickets/ask', { ...ASK, key: 'other', cost_max: undefined });
+    expect(answer).toMatchObject(refused(400, 'INVALID_FIELD', { details: { reason: 'cost_required' } }));
+    expect(ordered).toHaveBeenCalledTimes(protocol === 6 ? 0 : 1);
+  });
+
   it('gets an error that suggests cents for a fractional cost', async () => {
     const { body } = await calls.ask('tickets/ask', { ...ASK, cost_max: 19.99 });
     expect(JSON.stringify(body)).toContain('in cents');
@@ -44,7 +54,12 @@ describe('a client that requests tickets over REST without its own signing key',
 
   it('can submit 1 MiB of action arguments in one request, and read them back in chunks', async () => {
     // Only two of the parts differ, because the fake member has room for two waiting requests.
-    const large = { kind: 'pay', key: 'large', arguments: new Array(16).fill('x'.repeat(65_534)).join('"') };
+    const large = {
+      kind: 'pay',
+      key: 'large',
+      cost_max: 0,
+      arguments: new Array(16).fill('x'.repeat(65_534)).join('"'),
+    };
     const { body } = await calls.ask('tickets/ask', large);
     expect(body).toMatchObject({ ticket: { id: 4, arguments: null, arguments_bytes: 1024 * 1024 } });
     const part = (number: number) => calls.ask(`tickets/arguments?ticket=4&part=${number}`);

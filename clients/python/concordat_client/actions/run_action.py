@@ -32,7 +32,6 @@ T = TypeVar("T")
 class ActionOptions(NamedTuple):
     loop: LoopOptions
     advice: Advice
-    warn: Callable[[str], None]
     # Creates the policy of a kind within a timeout, if the swarm allows that.
     ensure_policy: Callable[[str, float], None] | None
 
@@ -106,9 +105,6 @@ class _ActionSteps:
                     raise
                 self._options.ensure_policy(call.kind, self._timeout)
                 ticket = self._choice.select()
-        if call.cost is None and "cost_from" not in ticket and ticket["budget"] and is_unstarted(ticket):
-            problem = f"the call of {call.kind} declares no cost, so the budget {ticket['budget']} does not limit it"
-            self._options.warn(f"{problem}: set its cost")
         return ticket
 
     def _report_unsure(self, ticket: Ticket) -> StateError:

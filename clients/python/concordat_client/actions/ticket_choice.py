@@ -205,7 +205,7 @@ class TicketChoice:
                 call.arguments,
                 resource=call.resource,
                 purpose=purpose,
-                cost_max=call.cost or 0,
+                cost_max=call.cost,
                 again=call.again if may_be_rejected else known,
                 timeout=self._timeout,
             )

@@ -109,7 +109,7 @@ class ApprovalSwarm:
         local = self._local
         on_waiting = self._options.get("on_waiting")
         loop = LoopOptions(self._waiting, on_waiting, self._announce_obstacle, waits_for_votes, self._announce)
-        return ActionOptions(loop, self._advice, self.warn, local.ensure_policy if local else None)
+        return ActionOptions(loop, self._advice, local.ensure_policy if local else None)
 
     def _announce(self, ticket: Ticket) -> None:
         command = f"concordat ticket vote {ticket['id']} approve"

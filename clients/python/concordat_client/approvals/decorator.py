@@ -166,7 +166,8 @@ def require_approval(function: Function | None = None, /, **options: Unpack[Appr
             refuses that.
         omit: The names of parameters to leave out of the ticket, such as a framework's context. `key` or a
             `resource` function must then name the user, unless `repeat` is True.
-        cost: The integer to charge to the policy's budget. Count money in cents. Default: 0, with a warning.
+        cost: The integer to charge to the policy's budget. Count money in cents. A budget requires it, unless the
+            policy has `cost_from`.
         resource: The object that the action affects, such as an account.
         purpose: An explanation for the approvers.
         again: A rejected ticket. An identical call then goes to the approvers again.

@@ -276,6 +276,11 @@ FAILURE_MESSAGES = {
             "{field}: the amount at {pointer} must be a whole number from 0 to {max}, without quotes: "
             "count money in cents, such as 1999 for 19.99"
         ),
+        "cost_required": (
+            "{field}: is required, because the policy '{policy}' has the budget '{budget}': declare the "
+            "most that the action may cost, or 0 if it is free. Set `cost` for a protected function, a "
+            "tool or a rule, `costMax` or `cost_max` in a request, or --cost-max on the command line"
+        ),
         "tier_without_approvers": "{field}: must be 0, because the policy has no approvers",
         "resource_required": (
             "{field}: is required, because the policy '{policy}' is exclusive (it runs one ticket at a "

@@ -12,10 +12,10 @@ from .answers import Ticket
 from .client import Tickets
 from .ended_ticket import EarlierRun
 from .marker_format import MarkedAction, MarkedRun, action_of, end_of, marker_text, parse_marker, short_executor
+from .policy_rules import KEEP_MS
 from .store_access import StoreAccess
 from .stores import Marker, RunRecord
 
-KEEP_MS = 30 * 24 * 3600 * 1000
 ENDS = ("done", "failed", "no_effect")
 # The fields of a partial ticket that are not known.
 _UNKNOWN = {
@@ -52,7 +52,7 @@ def _strongest(*states: str | None) -> str | None:
 
 
 def _remember_ms(policy: Mapping[str, Any]) -> float:
-    """Only the policy's own period ends a store's protection. A `keep_ms` below the default allows reuse."""
+    """Only the policy's own period ends a store's protection. Up to protocol 6, a short `keep_ms` implied 0."""
     return float(policy.get("remember_ms", 0 if policy["keep_ms"] < KEEP_MS else math.inf))
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, cast
 
 from ..answers import Json
-from ..protocol_version import ProtocolFeature
+from ..protocol_version import ProtocolFeature, supports
 from ..state.errors import refusal
 from ..state.requests import TIMEOUT_SECONDS, check_choice, check_integer, check_name, check_seconds, request_of
 from ..state.session import Session
@@ -44,6 +44,7 @@ from .arguments import (
 )
 from .changes import changes_after
 from .large_arguments import INLINE_BYTES_MAX, ask_with_arguments, read_arguments
+from .policy_rules import check_cost_not_needed, with_remember_ms
 from .rejections import earlier_rejections
 from .ticket_wait import TicketWait
 
@@ -139,7 +140,7 @@ class Tickets:
             resource: The object that the action affects, such as an account.
             purpose: An explanation for the approvers.
             cost_max: The most that the action may cost, as an integer in the budget's unit, such as cents.
-                A policy's `cost_from` replaces it.
+                A budget requires it, unless the policy's `cost_from` replaces it.
             life: The seconds until the ticket lapses unless it is started. The policy sets the default.
             again: The key's earlier ticket, which ended without an effect. The key then gets a new ticket.
             salt: A secret of at least 16 characters that keeps the arguments out of the log. You must then send the
@@ -154,9 +155,13 @@ class Tickets:
         terms = {"purpose": purpose, "cost_max": cost_max, "life_ms": milliseconds("life", life)}
         earlier = None if again is None else id_of(again)
         fields: dict[str, object] = {"kind": kind, "key": key, "resource": resource, "again": earlier, **terms}
+        text = arguments_text(arguments)
+        if cost_max is None and not supports(self._session().protocol or 0, "required_costs"):
+            policies = self.policies(timeout=timeout)
+            check_cost_not_needed(kind, earlier, policies, lambda: self.find(kind, key, timeout=timeout))
         if salt is not None:
             return self._ticket("ask", timeout, digest=digest, **fields)
-        return ask_with_arguments(self._session(), fields, arguments_text(arguments), digest, timeout)
+        return ask_with_arguments(self._session(), fields, text, digest, timeout)
 
     ask = request
     """Deprecated: use `request`."""
@@ -437,6 +442,7 @@ class Tickets:
         """
         if not isinstance(terms, Mapping) or "op" in terms or not all(isinstance(name, str) for name in terms):
             raise refusal("INVALID_FIELD", "terms: must be a dictionary with the fields of a policy")
+        terms = with_remember_ms(terms)
         if any(terms.get(field) is not None for field in ("remember_ms", "shrink_early")):
             self._session().require_protocol("key_records", "policies with remember_ms or shrink_early", timeout)
         for feature, subject in _features_of(terms):

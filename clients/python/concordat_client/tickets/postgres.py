@@ -19,7 +19,8 @@ BUSY_SECONDS = 30.0
 # The libpq transaction states ACTIVE, INTRANS and INERROR.
 IN_TRANSACTION = (1, 2, 3)
 # Turns on synchronous commit, because the client must not report a commit that the server could still lose.
-DURABLE = "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'"
+DURABLE = """SELECT set_config('synchronous_commit', 'on', true)
+    WHERE current_setting('synchronous_commit') IN ('off', 'local')"""
 # Starts a transaction without an effect. The timeout releases the row locks of a process whose machine disappears.
 SHORT = f"""SET TRANSACTION ISOLATION LEVEL READ COMMITTED; {DURABLE};
     SET LOCAL idle_in_transaction_session_timeout = {3 * SILENCE_MS}"""

@@ -7,12 +7,13 @@ import logging
 import time
 from collections.abc import Iterator
 
-from .action_markers import ENDS, KEEP_MS, ActionMarkers, known_ticket
+from .action_markers import ENDS, ActionMarkers, known_ticket
 from .answers import Ticket
 from .client import Tickets
 from .due_records import DueRecord, StorePruning
 from .marker_format import end_of
 from .record_check import UnreadableRecordError, hash_of
+from .policy_rules import KEEP_MS
 from .store_access import StoreAccess
 from .stores import Marker, StoredGrant, StoredOutcome, stored_grant
 

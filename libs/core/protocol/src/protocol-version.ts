@@ -123,6 +123,10 @@ export const FIRST_PROTOCOL = {
 
   /** Freeing a client keeps its keys outside its own prefix, unless the request says otherwise (Spec §17.5). */
   keptSharedKeys: 7,
+  /** A new version of a policy remembers keys for 400 days by default, also with a short `keep_ms` (Spec §15.11). */
+  rememberedKeys: 7,
+  /** A request for a ticket under a budget must declare its cost (Spec §15.4). */
+  requiredCosts: 7,
 } as const;
 
 /** The name of a feature that older protocols lack. */

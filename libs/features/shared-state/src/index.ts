@@ -189,7 +189,8 @@ export { canBeGranted, possibleVoters, unmetRules, unusableKeys } from './ticket
 export { TicketsOfKey } from './tickets/tickets-of-key';
 export { defaultPoolShare } from './clients/shares';
 export { limitingHolder, shareUse, sharesOfMembers } from './clients/share-use';
-export { policyWithDefaults, rememberMsOf } from './tickets/policy-defaults';
+export { policyWithDefaults, rememberMsOf, withRememberMs } from './tickets/policy-defaults';
+export { missingCost } from './tickets/required-cost';
 export { assertionProblem } from './passkeys/assertion';
 export { voteChallenge } from './passkeys/challenge';
 export { passkeyScheme } from './passkeys/signatures';

@@ -53,7 +53,7 @@ describe('a caller without a key at another party', () => {
   });
 
   it('cannot use up uploaded parts', () => {
-    const ask = { op: 'ask', kind: 'pay', key: 'large' } as const;
+    const ask = { op: 'ask', kind: 'pay', key: 'large', cost_max: 0 } as const;
     const split = splitArguments(portableHash, ask, `"${'x'.repeat(20_000)}"`);
     for (const upload of split.uploads) bench.run('n0', upload);
     expect([bench.run('n1', split.ask).error, outcomeOf(bench.run('n0', split.ask))]).toEqual([

@@ -59,7 +59,6 @@ async function serveHook(command: Command, resolveSwarm: () => Promise<void>, se
       timeoutMs,
       linkOf,
       command: commandOf,
-      warn: (text) => output.warning(text),
     });
     const endpoint = await openEndpoint({ gate, port, log: (event) => output.event(event, hookEventText(event)) });
     const lifetime = processLifetime(process);

@@ -3,7 +3,6 @@ import { type Ticket, type TicketFilter } from '@concordat/client';
 import { linksText, voteLinks } from '@concordat/client/internal';
 import { TICKET_BOUNDS, TICKET_STATES, TicketsOfKey } from '@concordat/shared-state';
 import { type ClientNames } from '@concordat/shared-state/display-names';
-import { costWarning } from '@concordat/shared-state/warnings';
 import {
   type ComparedTicket,
   EXIT,
@@ -97,8 +96,7 @@ function rowOf(ticket: Ticket, own: TicketsOfKey): unknown[] {
   const others = awaited.length - Number(own.awaitsVote(ticket));
   const who = [...(others < awaited.length ? ['you'] : []), ...(others > 0 ? [`${others} more`] : [])];
   const argumentsCell = cell(argumentsSummary(ticket, 'private'));
-  const costCell = costWarning(ticket) === undefined ? (cost ?? costMax) : 'not declared';
-  return [id, state, kind, cell(resource), cell(key), argumentsCell, costCell, who.join(', ')];
+  return [id, state, kind, cell(resource), cell(key), argumentsCell, cost ?? costMax, who.join(', ')];
 }
 
 function noteLine(ticket: ComparedTicket, names: ClientNames): string {

@@ -1,6 +1,5 @@
 import { type TicketState } from '@concordat/client';
 import { voteLinks } from '@concordat/client/internal';
-import { costWarning } from '@concordat/shared-state/warnings';
 import { EXIT, requestTicket, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
@@ -81,8 +80,6 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
     });
     const links = await voteLinks(swarm, ticket, linkOf(ticket.id));
     output.result({ ...ticket, ...linkFields(links) }, () => String(ticket.id));
-    const warning = request.costMax === undefined ? costWarning(ticket) : undefined;
-    if (warning !== undefined) output.warning(`${warning} Declare the cost with --cost-max.`);
     await warnIfStranded(tickets, ticket, options.timeoutMs, output);
     const isOver = hadNoEffect(ticket);
     if (output.json) return isOver ? EXIT.no : EXIT.done;

@@ -12,7 +12,7 @@ beforeEach(() => {
 function askLarge(key: string): number {
   const { ask, uploads } = splitArguments(
     portableHash,
-    { op: 'ask', kind: 'pay', key },
+    { op: 'ask', kind: 'pay', key, cost_max: 0 },
     `"${key.repeat(140_000)}"`,
     undefined,
   );

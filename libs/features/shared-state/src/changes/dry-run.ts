@@ -26,7 +26,7 @@ function check(parts: Parts, request: OperatorRequest, time: number): object | u
     case 'set_namespace':
       return namespaces.lackOfRoom(request);
     case 'set_policy':
-      return tickets.policies.checkSet(request);
+      return tickets.policies.checkSet(tickets.termsOf(request));
     case 'set_budget':
       return tickets.budgets.checkSet(request.name, request.limit, request.window_ms, time);
     case 'restart_budget':

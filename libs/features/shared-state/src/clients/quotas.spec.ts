@@ -139,7 +139,7 @@ describe('the shares', () => {
 
 describe("a client's holdings", () => {
   const large = (text: string) =>
-    splitArguments(portableHash, { op: 'ask', kind: 'pay', key: 'large' }, JSON.stringify(text));
+    splitArguments(portableHash, { op: 'ask', kind: 'pay', key: 'large', cost_max: 0 }, JSON.stringify(text));
 
   it('include the keys that it wrote last', () => {
     bench.admit('n0', 'ann', { quota: { keys: 1 } });

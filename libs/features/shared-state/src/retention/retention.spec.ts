@@ -126,7 +126,8 @@ it.each([
 describe('the periods of a policy', () => {
   it.each([
     [{ remember_ms: 0 }, 'nothing'],
-    [{ keep_ms: 29 * DAY_MS }, 'nothing'],
+    [{ keep_ms: 29 * DAY_MS }, 'shrunk'],
+    [{ keep_ms: 29 * DAY_MS, remember_ms: 0 }, 'nothing'],
     [{ keep_ms: 29 * DAY_MS, remember_ms: 60 * DAY_MS }, 'shrunk'],
     [{ keep_ms: 31 * DAY_MS }, 'whole'],
   ])('%j leave after 30 days: %s', (terms, stored) => {
@@ -135,6 +136,17 @@ describe('the periods of a policy', () => {
     bench.pay('a');
     bench.pass(30);
     expect([bench.stored('a'), bench.heldBy('agent')!.bytes > 0]).toEqual([stored, stored !== 'nothing']);
+  });
+
+  it('keep their meaning from protocol 6 until the policy is set again', () => {
+    bench = new RetentionBench({ keep_ms: DAY_MS }, basisIn(6));
+    bench.upgrade();
+    bench.pay('before');
+    bench.pass(2);
+    expect(bench.policy({ keep_ms: DAY_MS })).toMatchObject({ policy: { version: 2, remember_ms: 400 * DAY_MS } });
+    bench.pay('after');
+    bench.pass(2);
+    expect([bench.stored('before'), bench.stored('after')]).toEqual(['nothing', 'shrunk']);
   });
 
   it('apply to existing tickets and records when they get longer', () => {
@@ -153,7 +165,7 @@ describe('the periods of a policy', () => {
   it('apply only to new tickets when they get shorter, also after they were longer', () => {
     bench.pay('old');
     bench.policy({ keep_ms: 60 * DAY_MS, remember_ms: 800 * DAY_MS });
-    bench.policy({ keep_ms: DAY_MS });
+    bench.policy({ keep_ms: DAY_MS, remember_ms: 0 });
     bench.pay('new');
     bench.pass(59);
     expect([bench.stored('old'), bench.stored('new')]).toEqual(['whole', 'nothing']);

@@ -19,7 +19,7 @@ function textOf(bytes: number): string {
 
 const TEXT = textOf(24 * KIB);
 const split = (key = 'a', text = TEXT, batchBytesMax = 0): SplitRequest =>
-  splitArguments(portableHash, { op: 'ask', kind: 'pay', key }, text, batchBytesMax);
+  splitArguments(portableHash, { op: 'ask', kind: 'pay', key, cost_max: 0 }, text, batchBytesMax);
 
 let bench: TicketBench;
 beforeEach(() => {

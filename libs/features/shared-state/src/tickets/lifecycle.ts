@@ -18,10 +18,11 @@ import type { Halts } from './halts';
 import type { LargeArguments } from './large-arguments';
 import type { Policies } from './policies';
 import type { Ask, Finish, Start, TicketOutcomes, UploadArguments, Vote } from './requests';
+import { costRefusal } from './required-cost';
 import { electorateFor, keptReason, tally } from './tally';
 import { isFor, type TicketLookup } from './ticket-lookup';
 import { ticketBytes, type TicketRegistry } from './ticket-registry';
-import { isFinal, type Policy, type Ticket, type TicketState } from './types';
+import { isFinal, WITHOUT_EFFECT, type Policy, type Ticket, type TicketState } from './types';
 import { approverOf } from './voter';
 
 /** The components that the ticket state machine reads and writes. */
@@ -46,11 +47,6 @@ interface Transition {
   readonly change?: Partial<Ticket> & Pick<Ticket, 'state'>;
 }
 
-/**
- * The final states in which a ticket's action had no effect. After a ticket ends in one of these states, its ticket key
- * may be used for a new ticket.
- */
-const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];
 const RESERVING: readonly TicketState[] = ['granted', 'started', 'unsure'];
 const NOT_STARTED = { executor: null, store: null, fence: null, started_at: null, use_by: null, settle_by: null };
 const NOT_ENDED = { cost: null, result: null, ended_by: null, reason: '' };
@@ -295,6 +291,8 @@ export class Lifecycle {
     // resource, of any kind.
     if (policy.exclusive && resource === '')
       return fail('INVALID_FIELD', 'resource_required', { field: 'resource', policy: policy.name });
+    const undeclared = supports(this.parts.committee.table, 'requiredCosts') ? costRefusal(policy, request) : undefined;
+    if (undeclared !== undefined) return undeclared;
     const derived = this.deriveCost(caller, request, policy, digest);
     if (derived !== undefined && isFailure(derived)) return derived;
     const id = store.revision + 1;

@@ -32,8 +32,14 @@ export function policyWithDefaults(terms: PolicyTerms, version: number): Policy 
 }
 
 /**
- * Returns how long a policy's ticket keys are remembered, or 0 if they may be reused when their tickets are deleted. A
- * `keep_ms` below the default was the only way to allow reuse before protocol 5, so it keeps that meaning.
+ * Returns how long a stored policy's ticket keys are remembered, or 0 if they may be reused when their tickets are
+ * deleted. Up to protocol 6, a `keep_ms` below the default implied 0, and a policy that was stored so keeps that meaning.
  */
 export const rememberMsOf = (policy: Pick<Policy, 'keep_ms' | 'remember_ms'>): number =>
   policy.remember_ms ?? (policy.keep_ms < POLICY_DEFAULTS.keep_ms ? 0 : REMEMBER_MS);
+
+/** Adds the default `remember_ms` to terms whose stored policy would otherwise remember no keys (Spec §15.11). */
+export function withRememberMs<Terms extends Pick<PolicyTerms, 'keep_ms' | 'remember_ms'>>(terms: Terms): Terms {
+  const { keep_ms: keepMs = POLICY_DEFAULTS.keep_ms, remember_ms: rememberMs = REMEMBER_MS } = terms;
+  return keepMs < POLICY_DEFAULTS.keep_ms ? { ...terms, remember_ms: rememberMs } : terms;
+}

@@ -15,6 +15,7 @@ import { Halts } from './halts';
 import { LargeArguments } from './large-arguments';
 import { isReplaceable, Lifecycle, wrongState } from './lifecycle';
 import { Policies } from './policies';
+import { withRememberMs } from './policy-defaults';
 import { searchRejections } from './rejection-search';
 import { hasRejection } from './rejections';
 import type { Ask, EqualTickets, FindTicket, TicketOperation } from './requests';
@@ -22,7 +23,7 @@ import type { TicketParts } from './named-store';
 import type { StoredArguments } from './stored-arguments';
 import { TicketLookup } from './ticket-lookup';
 import { BYTES_PER_STEP, TicketRegistry } from './ticket-registry';
-import type { Ticket } from './types';
+import type { PolicyTerms, Ticket } from './types';
 
 /** Read-only access to one member's current tickets, policies, budgets and halts. */
 export interface TicketView {
@@ -57,6 +58,7 @@ export class TicketHandler implements TicketView {
   private readonly lookup: TicketLookup;
   private lifecycle: Lifecycle;
   private hasRecords: boolean;
+  private remembersByDefault: boolean;
   private asksInBatch = 0;
 
   constructor(
@@ -72,6 +74,7 @@ export class TicketHandler implements TicketView {
     this.lookup = new TicketLookup(registry, this.retention.records);
     this.hasRecords = supports(basis.committee.table, 'keyRecords');
     this.retention.keepsRejections = supports(basis.committee.table, 'earlierRejections');
+    this.remembersByDefault = supports(basis.committee.table, 'rememberedKeys');
     this.lifecycle = this.lifecycleOf(basis);
   }
 
@@ -79,6 +82,7 @@ export class TicketHandler implements TicketView {
   beginEpoch(basis: Pick<Basis, 'hash' | 'committee'>): void {
     this.hasRecords = supports(basis.committee.table, 'keyRecords');
     this.retention.keepsRejections = supports(basis.committee.table, 'earlierRejections');
+    this.remembersByDefault = supports(basis.committee.table, 'rememberedKeys');
     this.lifecycle = this.lifecycleOf(basis);
   }
 
@@ -189,6 +193,11 @@ export class TicketHandler implements TicketView {
       : this.lifecycle.checkRevoke(operator, ticket, '');
   }
 
+  /** Returns the terms that a `set_policy` request stands for in this epoch. */
+  termsOf<Terms extends PolicyTerms>(request: Terms): Terms {
+    return this.remembersByDefault ? withRememberMs(request) : request;
+  }
+
   /** Returns true if `withRoom` may overcome this failure of a write. */
   canMakeRoom({ account = POOL_ACCOUNT }: Caller, failure: Failure): boolean {
     return failure.limit === 'bytes' && this.reclaimableBytes(account) > 0;
@@ -220,7 +229,7 @@ export class TicketHandler implements TicketView {
 
   private setPolicy(request: Extract<Request, { op: 'set_policy' }>, time: number): object {
     const before = this.policies.get(request.name);
-    const outcome = this.policies.set(request);
+    const outcome = this.policies.set(this.termsOf(request));
     if (isFailure(outcome) || !this.hasRecords) return outcome;
     if (before !== undefined) this.retention.periods.onReplaced(before);
     // A ticket of the first policy can end in this batch, and needs the clock.

@@ -108,6 +108,7 @@ describe('a ticket that has ended', () => {
   });
 
   it('frees all of its storage when it is deleted', () => {
+    bench.policy({ remember_ms: 0 });
     const bytes = ['a', 'b', 'c', 'd'].map((key) => {
       bench.time += 60_000;
       bench.finish(bench.ticketIn('unsure', { key, cost_max: 0 }), 'done');

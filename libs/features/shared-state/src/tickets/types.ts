@@ -62,7 +62,7 @@ export interface CostTerms {
 interface KeyTerms {
   /**
    * How long the key of a `done` or `failed` ticket is remembered after its end, in milliseconds. With 0, the key is
-   * deleted with its ticket, and can then run again. Default: 400 days, or 0 if `keep_ms` is below 30 days.
+   * deleted with its ticket, and can then run again. Default: 400 days.
    */
   readonly remember_ms?: number;
   /**
@@ -308,3 +308,9 @@ export interface Ticket {
   /** The reason why the ticket is refused, revoked or unsure, or the reason reported with its outcome. May be empty. */
   readonly reason: string;
 }
+
+/**
+ * The final states in which a ticket's action had no effect. After a ticket ends in one of these states, its ticket key
+ * may be used for a new ticket.
+ */
+export const WITHOUT_EFFECT: readonly TicketState[] = ['refused', 'revoked', 'lapsed', 'no_effect'];

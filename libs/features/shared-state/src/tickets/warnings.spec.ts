@@ -2,7 +2,7 @@ import { ticketWarnings } from './warnings';
 
 describe('the warnings that an approver sees with a ticket', () => {
   it.each([
-    ['daily', 0, ['No cost was declared, so the budget "daily" does not limit this action.']],
+    ['daily', 0, ['The declared cost is 0, so the budget "daily" does not limit this action.']],
     ['daily', 1, []],
     [null, 0, []],
   ])('report a missing cost only under a budget (budget: %s, cost: %d)', (budget, cost, warnings) => {

@@ -40,7 +40,7 @@ const EQUAL_ACTION = /\[equal action: ticket (\d{1,16}), (asked|granted|started|
 export const costWarning = ({ budget, cost_max: costMax, cost_from: pointer }: Costed): string | undefined =>
   budget === null || costMax > 0 || pointer !== undefined
     ? undefined
-    : `No cost was declared, so the budget "${budget}" does not limit this action.`;
+    : `The declared cost is 0, so the budget "${budget}" does not limit this action.`;
 
 /** The requester's remark counts too, because only the requester knows which arguments describe its surroundings. */
 function repeatWarning({ purpose, equal }: Compared): string | undefined {

@@ -50,7 +50,9 @@ export const TICKETS = topic('Tickets', ['member'], {
       purpose: anyText.optional().describe('An explanation for the approvers.'),
       cost_max: costField
         .optional()
-        .describe("The action's maximum cost in the budget's unit, such as cents. A policy's `cost_from` replaces it."),
+        .describe(
+          "The action's maximum cost in the budget's unit, such as cents. A budget requires it, unless the policy's `cost_from` replaces it.",
+        ),
       life_ms: integer(TICKET_BOUNDS.timeMsMin, TICKET_BOUNDS.timeMsMax)
         .optional()
         .describe("The ticket's lifetime in milliseconds. The policy's lifetime is the upper limit."),

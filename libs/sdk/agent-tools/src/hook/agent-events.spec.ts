@@ -33,7 +33,6 @@ describe('approval hook for Claude Code tool calls', () => {
       waitMs: 0,
       timeoutMs: 60_000,
       command: (words: readonly string[]) => `${words.join(' ')} --key /k`,
-      warn: () => undefined,
     };
     return openEndpoint({ gate: new Gate({ use: (work) => work(hook) }, options), port: 0, log: () => undefined });
   };

@@ -32,7 +32,6 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
       {
         rules: parseRules({ rules: RULES }, 'a test'),
         command: (words, signer) => `${words.join(' ')} as ${signer}`,
-        warn: () => undefined,
         waitMs: 0,
         timeoutMs: 60_000,
         ...options,
@@ -319,12 +318,11 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     expect(await before(callOf('Pay'))).toMatchObject({ decision: 'wait' });
   });
 
-  it.each([undefined, 0])('warns under a budget only if the rule has no cost (cost: %s)', async (cost) => {
+  it('refuses a call under a budget until its rule has a cost, which may be 0', async () => {
     await member.operator.tickets.setBudget('daily', 5);
     await setPolicy({ budget: 'daily' });
-    const warn = jest.fn();
-    await before(callOf('Pay'), { ...costing(cost), warn });
-    expect(warn).toHaveBeenCalledTimes(cost === undefined ? 1 : 0);
+    await expect(before(callOf('Pay'), costing(undefined))).rejects.toMatchObject({ reason: 'cost_required' });
+    expect(await before(callOf('Pay'), costing(0))).toMatchObject({ decision: 'wait' });
   });
 
   it('makes a call wait while another call uses its exclusive resource', async () => {

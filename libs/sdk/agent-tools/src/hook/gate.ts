@@ -16,7 +16,7 @@ export interface Reported {
   readonly warning?: string;
 }
 
-export interface GateOptions extends Pick<ActionOptions, 'command' | 'warn'> {
+export interface GateOptions extends Pick<ActionOptions, 'command'> {
   readonly rules: readonly Rule[];
   /** How long a call waits for the approvers' votes. */
   readonly waitMs: number;
@@ -100,7 +100,7 @@ export class Gate {
   }
 
   private async decide(client: SwarmClient, call: ToolCall, terms: TicketTerms, signal: AbortSignal): Promise<Verdict> {
-    const { waitMs, timeoutMs, command, warn, linkOf } = this.options;
+    const { waitMs, timeoutMs, command, linkOf } = this.options;
     const { tickets } = client;
     const linked = async (verdict: Verdict, ticket: Ticket | undefined): Promise<Verdict> => {
       const links = ticket === undefined ? [] : await voteLinks(client, ticket, linkOf?.(ticket.id), { signal });
@@ -111,7 +111,6 @@ export class Gate {
     const limits = { timeoutMs, signal };
     const options: ActionOptions = {
       ...{ ...limits, waitMs, command },
-      warn: (message) => warn(`${message} in the rules file.`),
       // The other ticket may have to be settled by the user, who should learn that at once.
       onBlocked: (error) => {
         if (error.code === 'STILL_RUNNING' || error.code === 'RESOURCE_BUSY') throw error;

@@ -19,7 +19,7 @@ it('the MCP voting tool lets an approver reject, but not approve, a ticket whose
   expect(await vote(false)).toMatchObject({ ticket: { state: 'refused' } });
 });
 
-it('the MCP ticket tools warn of a missing cost, and lead to a new ticket after the approver was replaced', async () => {
+it('the MCP ticket tools require a cost, and lead to a new ticket after the approver was replaced', async () => {
   const member = new LoneMember();
   const agent = member.client();
   const limits = { timeoutMs: 60_000, signal: new AbortController().signal };
@@ -27,7 +27,8 @@ it('the MCP ticket tools warn of a missing cost, and lead to a new ticket after 
     ticketTools()
       .find(({ name }) => name === wanted)!
       .run(input, limits, agent);
-  const ask = () => call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {} });
+  const action = { kind: 'pay', idempotency_key: 'k', arguments: {} };
+  const ask = () => call('ticket_ask', { ...action, cost_max: 0 });
   const setNewApprover = () =>
     member.operator.tickets.setPolicy({
       ...{ name: 'pay', kinds: ['pay'], rule: 1, budget: 'daily', requesters: 'anybody', executors: [] },
@@ -35,7 +36,8 @@ it('the MCP ticket tools warn of a missing cost, and lead to a new ticket after 
     });
   await member.operator.tickets.setBudget('daily', 5);
   await setNewApprover();
-  expect(await ask()).toHaveProperty('ticket.warnings', [expect.stringContaining('No cost was declared')]);
+  await expect(call('ticket_ask', action)).rejects.toMatchObject({ reason: 'cost_required' });
+  expect(await ask()).toHaveProperty('ticket.warnings', [expect.stringContaining('The declared cost is 0')]);
   const { approvers } = await setNewApprover();
   const ticket = (await agent.tickets.find('pay', 'k'))?.id;
   expect((await call('ticket_wait', { ticket, wait_ms: 0, offset: 0 }))['next']).toContain('ticket_ask');

@@ -112,7 +112,7 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
       cost_max: costField
         .optional()
         .describe(
-          "The maximum cost of the action, in the budget's unit, such as cents. Without it, no budget limits the action, unless the policy takes the cost from the arguments.",
+          "The maximum cost of the action, in the budget's unit, such as cents. A budget requires it, unless the policy takes the cost from the arguments. Pass 0 only if the action is free.",
         ),
       again: id
         .optional()

@@ -197,7 +197,6 @@ export class ProtectedCalls {
         timeoutMs,
         signal: executor.signal,
         command,
-        warn: (message) => log(`warning: ${message}`),
         ensurePolicy: (kind) => ensurePolicy(tickets, kind),
         onBlocked: ({ message }) => void (obstacle = message),
         onWaiting: async (ticket) => {

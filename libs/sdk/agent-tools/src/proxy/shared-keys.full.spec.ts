@@ -135,7 +135,7 @@ describe('callers that share the keys of an action', () => {
   });
 
   it('keep a lost result under a forgotten key that they have used again', async () => {
-    const FORGETFUL = { keep_ms: 500 };
+    const FORGETFUL = { keep_ms: 500, remember_ms: 0 };
     await (await start(tenant('a'), FORGETFUL)).call();
     await (await start(tenant('a'), FORGETFUL)).call();
     scene.member.advance(1000);

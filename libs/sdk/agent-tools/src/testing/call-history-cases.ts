@@ -190,7 +190,7 @@ export function describeCallHistory(protocol: number): void {
   });
 
   describe('an identical call after the swarm has forgotten its ticket', () => {
-    const FORGETFUL = { keep_ms: 500 };
+    const FORGETFUL = { keep_ms: 500, remember_ms: 0 };
 
     /** Deletes the ended tickets, and starts a proxy whose policy does not allow reuse. */
     async function later(proxy: TestProxy): Promise<TestProxy> {

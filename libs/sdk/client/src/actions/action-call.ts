@@ -62,7 +62,6 @@ export type CommandOf = (words: readonly string[], signer: 'client' | 'operator'
 
 export interface ActionOptions extends LoopOptions {
   readonly command: CommandOf;
-  readonly warn: (message: string) => void;
   /** Creates the policy of a kind, if the swarm allows that. */
   readonly ensurePolicy?: ((kind: string) => Promise<void>) | undefined;
   /** Receives the call's own ticket whenever it was selected. The ticket of an error can be that of an equal action. */

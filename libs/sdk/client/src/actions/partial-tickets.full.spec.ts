@@ -179,7 +179,7 @@ describe('the search for equal actions', () => {
   it('shows approvers a run behind many other tickets, without a list', async () => {
     const { ticket } = await pay();
     for (let index = 0; index < LATEST_MAX; index++)
-      scene.link.run({ op: 'ask', kind: 'pay', key: `other-${index}`, arguments: String(index) });
+      scene.link.run({ op: 'ask', kind: 'pay', key: `other-${index}`, arguments: String(index), cost_max: 0 });
     const list = jest.spyOn(swarm.tickets, 'list');
     expect((await pay(DEFAULT_KEY)).ticket.purpose).toContain(`ticket ${ticket.id}, done`);
     expect(list).not.toHaveBeenCalled();

@@ -34,7 +34,7 @@ async function pay(fields: Fields = {}) {
   );
   const request = { kind: 'pay', key: 'first', arguments: PAYMENT, costMax: 90, ...Object.fromEntries(terms) };
   const executor = storeExecutor(tickets, request, await fileStore(join(folder, disk)), effect);
-  const options = { command: (words: readonly string[]) => words.join(' '), warn: jest.fn(), onWaiting: scene.approve };
+  const options = { command: (words: readonly string[]) => words.join(' '), onWaiting: scene.approve };
   return runAction(tickets, { request, keyedBy: 'default', ...fields }, executor, { ...options, ...fields });
 }
 
@@ -135,7 +135,7 @@ describe.each([4, 5])('an equal action under another key in protocol %d', (proto
 describe('a retry', () => {
   it('does not run the action again if the members drop the ticket for which it waits', async () => {
     const { tickets, state } = scene.payer;
-    scene.policy({ keep_ms: 500 });
+    scene.policy({ keep_ms: 500, remember_ms: 0 });
     const { id } = await granted();
     await tickets.start(id, { kind: 'pay', arguments: PAYMENT, store: 'other' });
     const onBlocked = async () => {

@@ -21,7 +21,6 @@ import { hasRun, isUnstarted, isWithdrawn, withdraw } from './ticket-states';
 class ActionSteps {
   private readonly earlier: EarlierRuns;
   private readonly choice: TicketChoice;
-  private hasWarned = false;
   /** The run that the last selection has found only in the store. */
   private remembered: EarlierRun | undefined;
 
@@ -79,8 +78,8 @@ class ActionSteps {
   }
 
   private async select(limits: CallOptions): Promise<Ticket> {
-    const { ensurePolicy, onTicket, warn } = this.options;
-    const { kind, costMax } = this.call.request;
+    const { ensurePolicy, onTicket } = this.options;
+    const { kind } = this.call.request;
     this.remembered = await rememberedRun(this.tickets, this.call, this.markedStore, limits);
     if (this.remembered !== undefined) return this.remembered.ticket;
     const ticket = await this.choice.select(limits).catch(async (thrown: unknown) => {
@@ -89,11 +88,6 @@ class ActionSteps {
       return this.choice.select(limits);
     });
     onTicket?.(ticket);
-    const lacksCost = costMax === undefined && ticket.cost_from === undefined;
-    if (lacksCost && ticket.budget !== null && isUnstarted(ticket) && !this.hasWarned) {
-      this.hasWarned = true;
-      warn(`the call of ${kind} declares no cost, so the budget ${ticket.budget} does not limit it: set its cost`);
-    }
     return ticket;
   }
 

@@ -28,7 +28,7 @@ export interface RequireApprovalOptions<Arguments extends unknown[], Result = un
   readonly repeat?: boolean | undefined;
   /** If true, the function may run again for a key that the swarm has forgotten. By default, the store refuses that. */
   readonly reuse?: boolean | undefined;
-  /** The amount to charge to the policy's budget, as an integer: count money in cents. Default: 0, with a warning. */
+  /** The integer to charge, such as cents. A budget requires it, unless the policy has `cost_from`. */
   readonly cost?: PerCall<Arguments, number> | undefined;
   /** The object that the action affects, such as an account. */
   readonly resource?: PerCall<Arguments, string> | undefined;

@@ -63,7 +63,7 @@ function loopOptions(
 ): ActionOptions {
   const warn = (message: string): void => notifyOnce(tickets.swarmId, message);
   return {
-    ...{ waitMs, timeoutMs, command, ensurePolicy, warn },
+    ...{ waitMs, timeoutMs, command, ensurePolicy },
     onWaiting:
       onWaiting ??
       (async (ticket) =>

@@ -93,7 +93,7 @@ describe.each(STORES)('a new ticket for a key that the swarm has forgotten, in %
 
   it.each([
     ['the caller sets `reuse`', {}, true],
-    ['the policy has a short `keep_ms`', { keep_ms: DAY_MS }, false],
+    ['the policy remembers no keys', { remember_ms: 0 }, false],
   ])('runs if %s', async (_why, terms, reuse) => {
     scene.policy(terms);
     for (const amount of [1, 2, 2]) {

@@ -1,4 +1,6 @@
-import { StateLink } from '../testing/state-link';
+import { DAY_MS } from '@concordat/protocol';
+import { EpochHistory } from '../testing/epoch-history';
+import { OPERATOR, StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import type { SwarmTickets } from './swarm-tickets';
 import { transactionStore } from './transaction-store';
@@ -33,5 +35,33 @@ describe('a policy that takes the cost from the arguments', () => {
   it('cannot be set before protocol 4', async () => {
     const terms = { name: 'p', kinds: [], requesters: [], executors: [], rule: 0, cost_from: '/cents' };
     await expect(new StateLink(3).client().tickets.setPolicy(terms)).rejects.toThrow('requires protocol 4');
+  });
+});
+
+describe.each([6, 7])('in protocol %i', (protocol) => {
+  const sceneOf = (): TicketScene => new TicketScene(new StateLink(protocol, new EpochHistory('a', protocol)));
+  const REFUSED = { code: 'INVALID_FIELD', reason: 'cost_required', message: expect.stringContaining('costMax') };
+
+  it.each([undefined, 'a secret of 16 characters'])('a budget requires a cost, with the salt %s', async (salt) => {
+    const scene = sceneOf();
+    await expect(scene.ask({ costMax: undefined, salt })).rejects.toMatchObject(REFUSED);
+    expect(await scene.ask({ costMax: 0, salt })).toMatchObject({ state: 'granted', cost_max: 0 });
+  });
+
+  it('a request without a cost finds its ticket from before the budget, but cannot replace it', async () => {
+    const scene = sceneOf();
+    scene.policy({ budget: null });
+    const { id } = await scene.ask({ costMax: undefined });
+    scene.policy();
+    expect(await scene.ask({ costMax: undefined })).toMatchObject({ id });
+    await scene.agent.tickets.revoke(id);
+    await expect(scene.ask({ costMax: undefined, again: id })).rejects.toMatchObject(REFUSED);
+  });
+
+  it('a policy with a short `keep_ms` remembers keys for 400 days', async () => {
+    const terms = { name: 'p', kinds: [], requesters: [], executors: [], rule: 0, keep_ms: 1000 };
+    expect(await sceneOf().link.client(OPERATOR.privateKey).tickets.setPolicy(terms)).toMatchObject({
+      remember_ms: 400 * DAY_MS,
+    });
   });
 });

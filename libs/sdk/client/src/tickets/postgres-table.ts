@@ -35,7 +35,7 @@ type Work<T> = (client: Client) => Promise<T>;
  * lose.
  */
 const BEGIN =
-  "BEGIN; SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'";
+  "BEGIN; SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') IN ('off', 'local')";
 /** The timeout releases the row locks of a process whose machine disappears during the transaction. */
 const BEGIN_SHORT = `${BEGIN.replace('BEGIN', 'BEGIN ISOLATION LEVEL READ COMMITTED')};
   SET LOCAL idle_in_transaction_session_timeout = ${3 * SILENCE_MS}`;

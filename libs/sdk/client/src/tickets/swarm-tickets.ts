@@ -1,9 +1,18 @@
-import { originId, portableHash, swarmId, protocolOf, utf8Length, type ProtocolFeature } from '@concordat/protocol';
+import {
+  originId,
+  portableHash,
+  swarmId,
+  protocolOf,
+  supports,
+  utf8Length,
+  type ProtocolFeature,
+} from '@concordat/protocol';
 import {
   type Ask,
   type EarlierRejections,
   type Halt,
   type HaltScope,
+  missingCost,
   type Policy,
   type PolicyTerms,
   resultDigest,
@@ -12,6 +21,7 @@ import {
   type TicketBudget,
   type TicketFilter,
   type TicketOutcomes,
+  withRememberMs,
 } from '@concordat/shared-state';
 import type { LoopParts } from '../actions/loop-client';
 import { currentPolicy } from '../actions/replaced-approvers';
@@ -19,7 +29,7 @@ import { checkOptions } from '../options/check-options';
 import { callOptionsOf, type Channel, order } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import { RunningWork } from '../state/running-work';
-import { checkedRequest, checkRevision, invalid } from '../state/state-error';
+import { checkedRequest, checkRevision, invalid, stateErrorOf } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText } from './action-digest';
 import { awaitApproval } from './await-approval';
@@ -143,10 +153,14 @@ export class SwarmTickets {
       life_ms: lifeMs,
       again,
     } as const;
-    if (salt !== undefined)
-      return (await order(this.channel, { ...request, digest: actionDigest(action) }, options)).ticket;
+    const ask = checkedRequest({ ...request, digest: salt === undefined ? undefined : actionDigest(action) }) as Ask;
     const text = argumentsText(action.arguments);
-    return (await askWithArguments(this.senderFor(options), checkedRequest(request) as Ask, text)).ticket;
+    if (costMax === undefined && !supports(this.loopParts.protocol(), 'requiredCosts')) {
+      const failure = await missingCost(ask, await this.policies(options), () => this.find(kind, key, options));
+      if (failure !== undefined) throw stateErrorOf(failure);
+    }
+    if (salt !== undefined) return (await order(this.channel, { ...ask }, options)).ticket;
+    return (await askWithArguments(this.senderFor(options), ask, text)).ticket;
   }
 
   /**
@@ -399,8 +413,10 @@ export class SwarmTickets {
    * });
    * ```
    */
-  async setPolicy(terms: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
+  async setPolicy(given: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
     checkOptions('tickets.setPolicy', options);
+    // Members of protocol 6 have another default.
+    const terms = withRememberMs(given);
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
     if ((terms.remember_ms ?? terms.shrink_early) !== undefined)
       await this.requireProtocol('keyRecords', 'a policy with remember_ms or shrink_early', options);

@@ -25,7 +25,7 @@ export interface TicketRequest extends TicketAction {
   readonly key: string;
   /** An explanation for the approvers. */
   readonly purpose?: string | undefined;
-  /** The most that the action may cost, in the budget's units. Default: 0. A policy's `cost_from` replaces it. */
+  /** The most that the action may cost, in the budget's units. A budget requires it, unless `cost_from` replaces it. */
   readonly costMax?: number | undefined;
   /** The ticket's lifetime in milliseconds. Default and maximum: the policy's `life_ms`. */
   readonly lifeMs?: number | undefined;

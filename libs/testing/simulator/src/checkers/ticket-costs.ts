@@ -26,12 +26,17 @@ export function costViolation(ticket: Ticket, { cost_from: pointer }: PolicyTerm
   return (ticket.cost ?? 0) === due ? undefined : `is ${ticket.state} and charged ${String(ticket.cost)}, not ${due}`;
 }
 
-/** Returns true if members refused a ticket request for a valid amount, or a retry for its claimed cost. */
+/** Returns true if a request must not create a ticket. The workload sends such requests only from protocol 7 on. */
+export const lacksCost = (operation: Step['operation'], { budget, cost_from: pointer }: PolicyTerms): boolean =>
+  operation.op === 'ask' && operation.cost_max === undefined && typeof budget === 'string' && pointer === undefined;
+
+/** Returns true if members refused a ticket request for a valid amount or cost, or a retry for its claimed cost. */
 export function isWrongRefusal({ operation, result }: Step, policies: ReadonlyMap<string, PolicyTerms>): boolean {
   if (operation.op !== 'ask' || operation.arguments === undefined || !isFailure(result)) return false;
   const pointer = policies.get(operation.kind)?.cost_from;
   if (result.reason?.startsWith('amount_') === true)
     return pointer === undefined || amountIn(operation.arguments, pointer) !== undefined;
+  if (result.reason === 'cost_required') return operation.cost_max !== undefined || pointer !== undefined;
   const { ticket } = result;
   if (result.error !== 'KEY_REUSED' || (ticket?.cost_from ?? pointer) === undefined) return false;
   return ticket?.arguments === operation.arguments && ticket.resource === operation.resource;

@@ -12,7 +12,7 @@ import { largeArgumentsOf } from '../tickets/large-arguments';
 import type { Step } from '../tickets/ticket-log';
 import type { Blame } from '../watch';
 import { SWARM } from './locks';
-import { atCost, costViolation, isWrongRefusal } from './ticket-costs';
+import { atCost, costViolation, isWrongRefusal, lacksCost } from './ticket-costs';
 import { areEnough, TermsChecker } from './ticket-terms';
 
 type Moves = Readonly<Partial<Record<TicketState, Step['operation']['op'][]>>>;
@@ -144,6 +144,7 @@ export class TicketsChecker {
     const accounts = this.terms.budgets.get(policy.budget ?? '');
     const wrongCost = costViolation(ticket, policy);
     if (wrongCost !== undefined) this.broken('ticket-cost', ticket, wrongCost);
+    if (from === 'none' && lacksCost(operation, policy)) this.broken('ticket-cost', ticket, 'has no declared cost');
     const isApproved = areEnough(atCost(policy, ticket.cost_max), approvers);
     if (state === 'asked' && isApproved) this.broken('ticket-votes', ticket, 'waits although its rule is satisfied');
     if (state === 'granted') {

@@ -11,6 +11,8 @@ type Ask = Extract<TicketOperation, { op: 'ask' }>;
 /** The interval between an operator's attempts to settle a ticket. */
 const SETTLE_AGAIN_MS = 250;
 
+const withoutCost = ({ cost_max: _cost, ...ask }: Ask): Ask => ask;
+
 /**
  * Simulates the requesters of one action. They may repeat the request, reuse its key with other arguments, revoke the
  * ticket, or request a new ticket after it has ended.
@@ -25,6 +27,7 @@ export function* request(stage: Stage, number: number, afterMs: number): Acting 
   yield* calls.wait(afterMs);
   if (random.chance(0.2))
     calls.post(random.pick(roles.requesters), random.chance(0.5) ? ask : { ...ask, arguments: '{"deed":9000}' });
+  if (stage.requiresCosts && number % 4 === 0) calls.post(requester, withoutCost(ask));
   const asked = yield* calls.callWithRetries(requester, ask);
   if (asked === undefined || isFailure(asked)) return;
   const { id } = asked.ticket;

@@ -13,6 +13,8 @@ export interface Stage {
   readonly roles: Roles;
   /** True if policies can take the cost from the arguments. */
   readonly derivesCosts: boolean;
+  /** True if members refuse a request without a cost under a budget. */
+  readonly requiresCosts: boolean;
   readonly reached: Set<TicketEvent>;
   /** Starts a concurrent client. The schedule waits for it to finish. */
   readonly spawn: (acting: Acting) => void;

@@ -77,7 +77,16 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
     const spawn = (acting: Acting): void => void this.actors.add(acting);
     const derivesCosts =
       supports(cluster.options.protocol, 'derivedCosts') && !cluster.options.admittedClients && seed % 4 === 3;
-    const stage = (this.stage = { calls, random, roles, derivesCosts, reached: new Set<TicketEvent>(), spawn });
+    const requiresCosts = supports(cluster.options.protocol, 'requiredCosts');
+    const stage = (this.stage = {
+      calls,
+      random,
+      roles,
+      derivesCosts,
+      requiresCosts,
+      reached: new Set<TicketEvent>(),
+      spawn,
+    });
     const behindMs = random.pick([0, 0, 0, 2000]);
     this.counters = new TicketCounters(cluster, signer);
     this.tickets = new TicketsChecker(

@@ -1,4 +1,4 @@
-import { type EpochTable, supports } from '@concordat/protocol';
+import { DAY_MS, type EpochTable, supports } from '@concordat/protocol';
 import {
   DEFAULT_LIMITS,
   type AccessRules,
@@ -6,6 +6,7 @@ import {
   POOL,
   type Limits,
   type Policy,
+  type PolicyTerms,
   type Result,
   type Share,
   type StateOperation,
@@ -82,6 +83,12 @@ export class ClientModel {
   /** Whether the swarm's protocol remembers ticket keys. */
   get hasKeyRecords(): boolean {
     return supports(this.table, 'keyRecords');
+  }
+
+  /** Returns the terms that members store for a `set_policy` request (Spec §15.11). */
+  storedTerms(terms: PolicyTerms): PolicyTerms {
+    const isShort = (terms.keep_ms ?? Infinity) < 30 * DAY_MS;
+    return isShort && supports(this.table, 'rememberedKeys') ? { remember_ms: 400 * DAY_MS, ...terms } : terms;
   }
 
   /** Whether the swarm's protocol finds and keeps rejections. */

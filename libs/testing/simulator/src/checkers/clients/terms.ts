@@ -18,7 +18,8 @@ export function checkPolicy(model: ClientModel, findings: Findings, step: Step<'
   const { actor, request, status, result } = step;
   if (!actor.hasOperatorRights) return;
   const versions = model.policies.get(request.name) ?? [];
-  const isSame = canonicalJson(versions.at(-1) ?? null) === canonicalJson(policyWithDefaults(request, versions.length));
+  const terms = model.storedTerms(request);
+  const isSame = canonicalJson(versions.at(-1) ?? null) === canonicalJson(policyWithDefaults(terms, versions.length));
   if (request.if_version !== undefined) {
     const isOutdated = request.if_version !== versions.length;
     findings.expect('policy-version', 'whether it conflicts', status === 'CONFLICT', isOutdated && !isSame);
@@ -26,7 +27,7 @@ export function checkPolicy(model: ClientModel, findings: Findings, step: Step<'
     else if (status === 'ok') findings.reach('policy_version_matched');
   }
   if (status !== 'ok') return;
-  if (!isSame) versions.push(policyWithDefaults(request, versions.length + 1));
+  if (!isSame) versions.push(policyWithDefaults(terms, versions.length + 1));
   model.policies.set(request.name, versions);
   findings.expect('policy-version', 'the policy', 'policy' in result && result.policy, versions.at(-1));
 }
