@@ -76,7 +76,8 @@ export class ContextChoice {
     if (takesOperatorKey(command)) command.setOptionValue('operatorKey', context.operatorKey);
     const member = query.member ?? this.variables.find(({ isMember }) => isMember)?.url;
     const again = ['--context', context.name, ...(query.member === undefined ? [] : ['--server', query.member])];
-    const choice = { isNamed: this.selection.source === '--context', again };
+    const { source } = this.selection;
+    const choice = { isNamed: source === '--context', isCurrentContext: source === 'concordat context use', again };
     session.target = new ContextTarget(context, choice, () => this.proverFor(checked), member);
     if (query.needsMember === true) await session.target.chooseMember(tokenOf(session));
     return true;

@@ -19,7 +19,7 @@ export class ContextTarget extends Target {
   /** `member` is the one member that the user asked for, if any. */
   constructor(
     override readonly context: NamedContext,
-    choice: Pick<Choice, 'isNamed' | 'again'>,
+    choice: Pick<Choice, 'isNamed' | 'isCurrentContext' | 'again'>,
     private readonly createProver: () => AccessProver,
     private readonly member?: string,
   ) {

@@ -19,6 +19,8 @@ export interface Choice {
   readonly swarm?: KnownSwarm | undefined;
   /** True if the user selected the swarm by name or directory. */
   readonly isNamed?: boolean;
+  /** True if only `concordat context use` selected the context. */
+  readonly isCurrentContext?: boolean;
   /**
    * The option or environment variable that selected the swarm. If this is set, the command fails instead of using a
    * default address for a service whose address is unknown.
@@ -54,6 +56,10 @@ export class Target {
    */
   get isNamed(): boolean {
     return this.choice.isNamed === true;
+  }
+
+  get isCurrentContext(): boolean {
+    return this.choice.isCurrentContext === true;
   }
 
   /** The directory of the swarm, if its `up` process is running and has started all services. */

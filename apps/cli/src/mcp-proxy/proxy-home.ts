@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type SwarmTickets } from '@concordat/client';
-import { ensureLocalPolicy, localIdentity, MOVE_STATE, readLocalSwarm } from '@concordat/client/internal';
-import { configFolder, expandHome, nativeHash, stateFolder } from '@concordat/crypto';
-import { type Genesis, genesisToJson, originId, swarmId } from '@concordat/protocol';
-import { commandLine, isWithin, OPERATOR_KEY, realPath, type SwarmContext, usageError } from '@concordat/tooling';
+import { ensureLocalPolicy, readLocalSwarm } from '@concordat/client/internal';
+import { configFolder, expandHome } from '@concordat/crypto';
+import { commandLine, isWithin } from '@concordat/tooling';
 import { type Session } from '../session';
+import { type ServerIdentity } from '../state/server-identity';
 
 /** A refused call is sent again only within `receipt_ms`, and many rate limits ask for a pause of a minute. */
 const HTTP_RECEIPT_MS = 5 * 60_000;
@@ -16,26 +16,12 @@ export function argumentAbove(args: readonly string[], folder: string, env: Sess
   return paths.find((path) => path !== '' && isWithin(folder, path));
 }
 
-/** A successor uses the directory of the first swarm, unless version 0.3.0 has created one for a later swarm. */
-function swarmFolder(state: string, genesis: Genesis): string {
-  const folderOf = (id: string): string => join(state, id.slice(0, 16));
-  const later = [swarmId(nativeHash, genesis), genesis.predecessor?.swarmId ?? []].flat().map(folderOf);
-  return later.find((each) => existsSync(join(each, 'approvals', 'mcp'))) ?? folderOf(originId(nativeHash, genesis));
-}
-
-/**
- * Returns the key of a context that was written for one admitted client. The key of any other context may be that of a
- * person who approves the proxy's calls.
- */
-function admittedKey({ members = [], key, accessKey = key, operatorKey }: SwarmContext): string | undefined {
-  return members.length > 0 && accessKey === key && operatorKey === undefined ? key : undefined;
-}
-
 /** The directory of the proxy's key and store. It depends on the swarm, and never on the working directory. */
 export class ProxyHome {
   storeFolder = '';
   private folder: string | undefined;
   private localFolder: string | undefined;
+  private isAdmitted = false;
   private creating: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -48,26 +34,16 @@ export class ProxyHome {
    * Selects the directory for a swarm that was found, and returns the path of the proxy's key. A proxy that was given
    * both a key and a store needs no directory, and so runs on a read-only disk.
    */
-  open(
-    genesisFile: string,
-    genesis: Genesis,
-    needs: { readonly key: boolean; readonly store: boolean },
-  ): string | undefined {
-    const { env, target } = this.session;
-    const beside = dirname(realPath(genesisFile));
-    this.localFolder = target.context === undefined && existsSync(join(beside, OPERATOR_KEY)) ? beside : undefined;
-    const admitted = target.context && admittedKey(target.context);
+  open(identity: ServerIdentity, needs: { readonly key: boolean; readonly store: boolean }): string | undefined {
+    const admitted = identity.admittedKey();
+    this.localFolder = identity.localFolder;
+    this.isAdmitted = admitted !== undefined;
     if (!needs.store && (!needs.key || admitted !== undefined)) {
       this.folder = this.localFolder;
       this.warnIfExposed(this.serverArgs);
       return admitted;
     }
-    const state = stateFolder(env);
-    const folder = this.localFolder ?? (state && swarmFolder(state, genesis));
-    if (folder === undefined)
-      throw usageError('the proxy has no directory for its key and store: set HOME or XDG_STATE_HOME.');
-    const remedy = `pass --key and --store${this.localFolder === undefined ? `, or ${MOVE_STATE}` : ''}.`;
-    const { keyFile, storeFolder } = localIdentity({ folder, genesis: genesisToJson(genesis) }, 'mcp', remedy);
+    const { folder, keyFile, storeFolder } = identity.ownFiles('mcp', '--key and --store');
     if (storeFolder !== this.storeFolder) {
       this.log(
         `the proxy keeps ${admitted === undefined ? 'its own key and ' : ''}its default store in ${dirname(keyFile)}`,
@@ -94,9 +70,8 @@ export class ProxyHome {
 
   /** `swarmOptions` select a swarm that is not local. */
   voteCommand(ticket: number, swarmOptions: readonly string[]): string {
-    const { context } = this.session.target;
     // An approver must not vote with the proxy's own key.
-    const remote = context !== undefined && admittedKey(context) !== undefined ? [] : swarmOptions;
+    const remote = this.isAdmitted ? [] : swarmOptions;
     const swarm = this.localFolder === undefined ? remote : ['--swarm', this.localFolder];
     return commandLine('ticket', 'vote', String(ticket), 'approve', ...swarm);
   }

@@ -23,13 +23,12 @@ export async function serveProxy(
     session.output.event({ event: 'proxy', message }, `concordat: ${cellText(message)}`);
   const { url, folder } = storeIn(flags.store ?? session.setting(STORE_SETTING), session.env);
   const database = url === undefined ? undefined : new (await import('./proxy-database')).ProxyDatabase(url, timeoutMs);
-  const needs = { key: flags.key === undefined, store: (url ?? folder) === undefined };
   const home = new ProxyHome(session, command.args.slice(1), log);
   const { swarm, linkOf, commandOf, swarmOptions, secret } = await openServerConnection(
     command,
     resolveSwarm,
     session,
-    (file, genesis) => home.open(file, genesis, needs),
+    (identity, hasKey) => home.open(identity, { key: !hasKey, store: (url ?? folder) === undefined }),
   );
   const { upstream, status } =
     http === undefined

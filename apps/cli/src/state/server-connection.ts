@@ -5,15 +5,17 @@ import { LastingConnection } from '@concordat/agent-tools';
 import { connect, type ConnectOptions } from '@concordat/client';
 import { type CommandOf } from '@concordat/client/internal';
 import { clientIdOf, type StoredKey } from '@concordat/crypto';
-import { type Genesis, genesisToJson } from '@concordat/protocol';
+import { type Genesis, genesisToJson, invariant } from '@concordat/protocol';
 import { CliError, messageOf, readGenesisFile, readMemberKey } from '@concordat/tooling';
 import { type Command } from 'commander';
+import { connectionOptions } from '../arguments/connection-options';
 import { brokerOf } from '../discovery/broker';
 import { type Session } from '../session';
 import { type LinkOf, ticketLinks } from '../ticket/links';
-import { clientKeyFile, KEY_SETTING, keyForScheme } from './client-key';
+import { KEY_SETTING, keyForScheme } from './client-key';
 import { reachOf, type StateOptions } from './connection';
 import { sameSwarmCommand, swarmOptions } from './same-swarm';
+import { type OwnKey, ServerIdentity } from './server-identity';
 
 /**
  * The swarm connection of `concordat mcp` and `concordat hook`. Both must keep running while the swarm is down or does
@@ -26,16 +28,22 @@ export interface ServerConnection {
   /** Returns a secret that depends only on the client's key. Call it after the swarm has been found. */
   readonly secret: () => Uint8Array;
   /**
-   * The client id. Undefined if no key was specified and no genesis was found, because the genesis determines which
-   * default key applies.
+   * The client id. Undefined if no key was specified and no genesis was found, because a server has its own key for each
+   * swarm.
    */
   readonly id: string | undefined;
   readonly linkOf: LinkOf;
   readonly commandOf: CommandOf;
 }
 
-/** Returns the key file of a server that must not sign with the user's key. Only `--key` takes precedence. */
-type OwnKey = (genesisFile: string, genesis: Genesis) => string | undefined;
+/** Adds the connection options and `--key`. */
+export const serverOptions = (command: Command): Command =>
+  connectionOptions(
+    command.option(
+      '--key <file>',
+      "file with the private signing key (default: the key of an admitted client's --context, or a key that the server creates)",
+    ),
+  );
 
 /** Returns a string that changes when the file changes, or an empty string if the file does not exist. */
 function fileVersion(path: string): string {
@@ -61,11 +69,10 @@ class Locator {
     private readonly command: Command,
     private readonly aim: () => Promise<void>,
     private readonly session: Session,
-    private readonly ownKey: OwnKey | undefined,
+    private readonly ownKey: OwnKey,
   ) {
     this.genesisFile = command.opts<Partial<StateOptions>>().genesis;
-    this.keyFile =
-      command.opts<StateOptions>().key ?? (ownKey === undefined ? session.setting(KEY_SETTING) : undefined);
+    this.keyFile = command.opts<StateOptions>().key;
     this.key = this.keyFile === undefined ? undefined : readMemberKey(this.keyFile);
   }
 
@@ -80,13 +87,12 @@ class Locator {
     // Keep using this swarm from now on, even if another swarm later becomes the only running one.
     this.genesisFile = options.genesis;
     const scheme = genesis.table.signatureScheme;
-    const ownFile = this.ownKey?.(options.genesis, genesis);
+    const ownFile = this.ownKey(new ServerIdentity(this.session, options.genesis, genesis), options.key !== undefined);
     if (ownFile !== undefined && options.key === undefined) {
       this.keyFile = ownFile;
       this.key = readMemberKey(ownFile);
     }
-    this.keyFile ??= clientKeyFile(options, scheme, this.session);
-    this.key ??= readMemberKey(this.keyFile);
+    invariant(this.key !== undefined && this.keyFile !== undefined, 'a server without --key has its own key');
     const { privateKey, clientId } = keyForScheme(this.key, this.keyFile, scheme);
     const reach = await reachOf(options, this.session, brokerOf);
     return { ...reach, genesis: genesisToJson(genesis), privateKey, clientId };
@@ -121,8 +127,10 @@ export async function openServerConnection(
   command: Command,
   aim: () => Promise<void>,
   session: Session,
-  ownKey?: OwnKey,
+  ownKey: OwnKey,
 ): Promise<ServerConnection> {
+  if (command.opts<StateOptions>().key === undefined && session.env[KEY_SETTING])
+    session.output.warning(`${KEY_SETTING} may name your own key, so this server does not use it: pass --key instead.`);
   const locator = new Locator(command, aim, session, ownKey);
   await locator.locate().catch((thrown: unknown) => {
     const code = thrown instanceof CliError ? thrown.code : 'INTERNAL';

@@ -4,8 +4,9 @@ import { type Command, Option } from 'commander';
 import { deferSwarm } from '../../discovery/swarm-option';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
-import { stateOptions, type StateOptions } from '../../state/connection';
-import { openServerConnection } from '../../state/server-connection';
+import { type StateOptions } from '../../state/connection';
+import { openServerConnection, serverOptions } from '../../state/server-connection';
+import { ownKeyOf } from '../../state/server-identity';
 import { duration } from '../../arguments/duration';
 
 interface HookOptions extends StateOptions {
@@ -18,7 +19,7 @@ const PORT = 8790;
 const WAIT_MS = 20_000;
 const WAIT_MS_MAX = 3_600_000;
 
-const HELP = `\nPoint the agent's PreToolUse, PostToolUse, PostToolUseFailure and PermissionDenied hooks at this server. Configure the\nagent to block a tool call if the hook fails, and set the hook's timeout above the sum of --wait and --timeout.\nThe server denies a call that matches no rule, and a call that needs a ticket while the swarm is unreachable.\nThe ticket policy must list this key as both a requester and an executor.`;
+const HELP = `\nPoint the agent's PreToolUse, PostToolUse, PostToolUseFailure and PermissionDenied hooks at this server. Configure the\nagent to block a tool call if the hook fails, and set the hook's timeout above the sum of --wait and --timeout.\nThe server denies a call that matches no rule, and a call that needs a ticket while the swarm is unreachable.\nThe ticket policy must list the hook's key, whose id it prints, as both a requester and an executor.`;
 
 /** Registers `concordat hook --rules FILE`, which serves the hook until the process receives a stop signal. */
 export function registerHook(program: Command, session: Session): void {
@@ -34,7 +35,7 @@ export function registerHook(program: Command, session: Session): void {
     )
     .addHelpText('after', HELP);
   const resolveSwarm = deferSwarm(command, session);
-  stateOptions(command).action(session.action(() => serveHook(command, resolveSwarm, session)));
+  serverOptions(command).action(session.action(() => serveHook(command, resolveSwarm, session)));
 }
 
 const hookEventText = ({ tool, outcome, ticket }: CallLogEntry): string =>
@@ -51,7 +52,7 @@ async function serveHook(command: Command, resolveSwarm: () => Promise<void>, se
       `concordat: a rule covers Bash commands, but ${tools.join(' and ')} can run them too. Use "tool": "Bash|PowerShell|Monitor".`,
     );
   // An agent runs its tools unchecked if the hook is down, so the hook must start even if the swarm is unreachable.
-  const { swarm, id, linkOf, commandOf } = await openServerConnection(command, resolveSwarm, session);
+  const { swarm, id, linkOf, commandOf } = await openServerConnection(command, resolveSwarm, session, ownKeyOf('hook'));
   try {
     const gate = new Gate(swarm, {
       rules,

@@ -7,10 +7,11 @@ import { deferSwarm } from '../../discovery/swarm-option';
 import { isProxy, proxyOptions } from '../../mcp-proxy/proxy-options';
 import { serveProxy } from '../../mcp-proxy/serve-proxy';
 import { type Session } from '../../session';
-import { stateOptions, type StateOptions } from '../../state/connection';
-import { openServerConnection } from '../../state/server-connection';
+import { type StateOptions } from '../../state/connection';
+import { openServerConnection, serverOptions } from '../../state/server-connection';
+import { ownKeyOf } from '../../state/server-identity';
 
-const HELP = `\nThe agent's MCP host starts this server, and communicates with it over standard input and output. The server exits\nwhen its input closes. Give each agent a separate key with --key, because policies identify an agent by its key.\nUse absolute paths, because the host chooses the working directory. While the swarm is down, the server keeps running\nand its tools return errors.\n\nAs a proxy, it passes everything on to the other server, but a protected tool runs only after approval, and at most once.\nAfter a timeout or another error that does not show whether the tool ran, the ticket is unsure until you settle it.\nThe proxy creates its own key unless you pass --key. On a local swarm, it also creates a policy in which you approve:\n  concordat mcp --require-approval write_file edit_file -- npx -y @modelcontextprotocol/server-filesystem /srv/files`;
+const HELP = `\nThe agent's MCP host starts this server, and communicates with it over standard input and output. The server exits\nwhen its input closes. It creates its own key, and never signs with yours. Policies identify an agent by its key, so\ngive each further agent its own --context or --key.\nUse absolute paths, because the host chooses the working directory. While the swarm is down, the server keeps running\nand its tools return errors.\n\nAs a proxy, it passes everything on to the other server, but a protected tool runs only after approval, and at most once.\nAfter a timeout or another error that does not show whether the tool ran, the ticket is unsure until you settle it.\nOn a local swarm, the proxy creates a policy in which you approve:\n  concordat mcp --require-approval write_file edit_file -- npx -y @modelcontextprotocol/server-filesystem /srv/files`;
 
 const INSTRUCTIONS =
   'Concordat coordinates your work with other agents and people. Before a high-risk action, request approval with ticket_ask, then call ticket_wait. Once the ticket is granted, ' +
@@ -28,7 +29,7 @@ export function registerMcp(program: Command, session: Session): void {
     )
     .addHelpText('after', HELP);
   const resolveSwarm = deferSwarm(command, session);
-  stateOptions(proxyOptions(command)).action(
+  serverOptions(proxyOptions(command)).action(
     session.action(() => (isProxy(command) ? serveProxy : serveMcp)(command, resolveSwarm, session)),
   );
 }
@@ -36,7 +37,8 @@ export function registerMcp(program: Command, session: Session): void {
 async function serveMcp(command: Command, resolveSwarm: () => Promise<void>, session: Session): Promise<ExitCode> {
   const { serve } = createRequire(__filename)(mcpBundle()) as { readonly serve: typeof serveStdio };
   // MCP hosts do not restart a server that has exited, so the server must start even if the swarm is unreachable.
-  const { swarm, id, linkOf } = await openServerConnection(command, resolveSwarm, session);
+  const { swarm, id, linkOf } = await openServerConnection(command, resolveSwarm, session, ownKeyOf('agent'));
+  if (id !== undefined) session.output.event({ event: 'client_id', id }, `concordat: the agent's client id is ${id}.`);
   try {
     await serve({
       version: VERSION,

@@ -17,7 +17,7 @@ const schemeOf = (genesis: unknown): SignatureScheme => genesisFromJson(genesis)
 /** Returns the paths of a role's key and ticket store in a local swarm's directory. Creates the key if necessary. */
 export function localIdentity(
   { folder, genesis }: Pick<LocalSwarm, 'folder' | 'genesis'>,
-  role: 'functions' | 'mcp',
+  role: 'functions' | 'mcp' | 'agent' | 'hook',
   remedy = 'run this program as the user who runs `concordat up`',
 ): { readonly keyFile: string; readonly storeFolder: string } {
   const keyFile = join(folder, 'approvals', role, 'key.json');
