@@ -62,7 +62,7 @@ describe("the provisioning Job's files", () => {
     expect(others.map(String)).toEqual(['nats://broker.example:4333']);
     expect(readFileSync(`${out}/nats-0/nats-server.conf`, 'utf8')).toContain('http: "127.0.0.1:8222"');
     const role = JSON.stringify(ofKind(chart.objects, 'Role'));
-    expect(readdirSync(out).filter((name) => !role.includes(`"prod-concordat-${name}"`))).toEqual([]);
+    expect(readdirSync(out).filter((name) => !role.includes(`"prod-concordat-${name}"`))).toEqual(['.gitignore']);
   });
 
   it.each([

@@ -8,6 +8,8 @@ import {
   settingsFolder,
 } from '@concordat/client/internal';
 import {
+  ANY_NAME,
+  keepOutOfGit,
   replaceFile,
   resolving,
   type SwarmContext,
@@ -57,6 +59,7 @@ export class ContextStore {
   /** Saves a context, replacing any context of that name. */
   save(name: string, context: SwarmContext): void {
     mkdirSync(dirname(this.fileOf(name)), { recursive: true, mode: 0o700 });
+    keepOutOfGit(settingsFolder(this.env), [], ANY_NAME);
     writeContextFile(this.fileOf(name), context);
   }
 

@@ -17,6 +17,7 @@ import {
   writeContextFile,
 } from '@concordat/tooling';
 import { pinOf } from '../arguments/epoch-pin';
+import { ignoreKeyFile } from '../output/ignored-key';
 import { type Session } from '../session';
 import { type KnownEpochOptions, knownChains, pinsOf, successionVerdict } from '../verification/succession-check';
 import { changeContexts } from './context-changes';
@@ -135,6 +136,7 @@ export async function followSuccessor(
     const path = join(dirname(file), `${proof.successor_id.slice(0, 16)}.${name}`);
     replaceFile(path, text);
     chmodSync(path, mode);
+    if (mode !== PUBLIC_MODE) ignoreKeyFile(path, session.output);
     return path;
   };
   await changeContexts(dirname(file), () => {

@@ -104,9 +104,13 @@ function addGroups(parent: Command, groups: CommandGroups): void {
 }
 
 function showHelp(parent: Command, words: readonly string[]): void {
-  if (parent.parent === null && words[0] === 'options') return parent.configureOutput().writeOut?.(optionsHelp(parent));
-  const command = words.reduce((found, word) => found.commands.find((each) => each.name() === word) ?? found, parent);
-  command.help({ error: words.length > 0 && command === parent });
+  if (parent.parent === null && words.join() === 'options')
+    return parent.configureOutput().writeOut?.(optionsHelp(parent));
+  const command = words.reduce<Command | undefined>(
+    (found, word) => found?.commands.find((each) => each.name() === word),
+    parent,
+  );
+  (command ?? parent).help({ error: command === undefined });
 }
 
 /** Returns the text of `concordat help options`. */

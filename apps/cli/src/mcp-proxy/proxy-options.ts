@@ -162,7 +162,10 @@ export function planProxy(flags: ProxyFlags, argv: readonly string[], env: Surro
     if (flags.authFile !== undefined) throw usageError('--auth-file requires --url.');
     return { ...selection, server: describeCommand(argv, env, flags.name) };
   }
-  const headers = Object.fromEntries((flags.header ?? []).map((header) => headerIn(expanded(header, env))));
+  const given = (flags.header ?? []).map((header) => headerIn(expanded(header, env)));
+  const headers = Object.fromEntries(given);
+  if (given.some(([name, value]) => headers[name] !== value))
+    throw usageError('--header gives one header two values: remove one, or join them with a comma.');
   // The identity contains the file's path and not its content, so that a ticket remains valid after a refresh.
   const file = flags.authFile !== undefined && { authFile: pathIn(expanded(flags.authFile, env), env) };
   const http = { url: urlIn(expanded(flags.url, env)), headers, ...file };

@@ -1,10 +1,11 @@
 import { type PolicyTerms } from '@concordat/client';
-import { RULES } from '@concordat/shared-state';
+import { lineOfField } from '@concordat/crypto';
+import { failureMessage, RULES, validateRequest } from '@concordat/shared-state';
 import { usageError } from '@concordat/tooling';
 import { InvalidArgumentError } from 'commander';
 import { readSaved, sourceName } from '../state/user-input';
 import { type ApproverArguments, isKeyName } from './approver-arguments';
-import { jsonOf } from './user-input';
+import { jsonOf, withoutUndefined } from './user-input';
 
 const POLICY_BYTES_MAX = 1024 * 1024;
 
@@ -15,9 +16,10 @@ export function ruleOf(text: string): PolicyTerms['rule'] {
   return rule;
 }
 
-/** Reads a policy from a JSON file, and replaces each `party/name[:CODE]` by its client id. The caller validates it. */
+/** Reads a policy from a JSON file, and replaces each `party/name[:CODE]` by its client id. Rejects with a CliError if it is invalid. */
 export async function readTerms(file: string, keys: ApproverArguments): Promise<object> {
-  const terms = jsonOf(await readSaved(file, POLICY_BYTES_MAX), sourceName(file));
+  const text = await readSaved(file, POLICY_BYTES_MAX);
+  const terms = jsonOf(text, sourceName(file));
   if (typeof terms !== 'object' || terms === null || Array.isArray(terms))
     throw usageError(`${sourceName(file)} must contain one policy, as a JSON object.`);
   const resolved = async (item: unknown): Promise<unknown> => {
@@ -28,5 +30,12 @@ export async function readTerms(file: string, keys: ApproverArguments): Promise<
   };
   const { requesters, approvers, executors } = terms as Record<string, unknown>;
   await resolved([requesters, approvers, executors]);
-  return terms;
+  const failure = validateRequest({ ...withoutUndefined({ ...terms, version: undefined }), op: 'set_policy' });
+  if (failure === undefined) return terms;
+  const path = String(failure.params?.['field']).match(/\w+/g) ?? [];
+  const line = lineOfField(
+    text,
+    path.map((name) => (/^\d+$/.test(name) ? Number(name) : name)),
+  );
+  throw usageError(`${sourceName(file)}, line ${line}: ${failureMessage(failure)}.`);
 }

@@ -1,4 +1,4 @@
-import { fileJson, JsonFileError } from '@concordat/crypto';
+import { fileText, JsonFileError, lineOfField, settingsJson } from '@concordat/crypto';
 import {
   type Environment,
   GENESIS_ADVICE,
@@ -39,14 +39,14 @@ const isTooNew = (name: string): boolean => NOT_BUILT.includes(name) || name.sta
 /** Reads a configuration file: a JSON object with the settings' names in lower snake case. */
 function fromFile(bytes: Uint8Array, path: string, problems: SettingProblem[]): Map<string, ExplicitSetting> {
   const found = new Map<string, ExplicitSetting>();
-  const fields = fileJson(bytes);
+  const fields = settingsJson(bytes);
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields)) {
     problems.push({ key: 'CONFIG_FILE', message: `is not a JSON object: ${path}` });
     return found;
   }
   for (const [name, value] of Object.entries(fields) as [string, unknown][]) {
     const upper = name.toUpperCase();
-    const key = `${name} (in ${path})`;
+    const key = `${name} (in ${path}, line ${lineOfField(fileText(bytes), [name])})`;
     if (name !== name.toLowerCase() || !(KNOWN.has(upper) || isTooNew(upper)))
       problems.push({ key, message: 'is not known' });
     else if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean')

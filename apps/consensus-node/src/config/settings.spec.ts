@@ -171,11 +171,13 @@ describe('member settings', () => {
   it.each([
     ['invalid JSON', '{', ['CONFIG_FILE']],
     ['a top-level array', '[]', ['CONFIG_FILE']],
-    ['an unknown name', '{"batchsize": 1}', ['batchsize (in c.json)']],
-    ['an upper-case name', '{"BATCH_SIZE": 1}', ['BATCH_SIZE (in c.json)']],
-    ['an object as a value', '{"batch_size": {}}', ['batch_size (in c.json)']],
-    ['a bad value', '{"batch_size": "many"}', ['batch_size (in c.json)']],
-    ['an unsupported setting', '{"min_reputation": 0.1}', ['min_reputation (in c.json)']],
+    ['an unknown name', '{"batchsize": 1}', ['batchsize (in c.json, line 1)']],
+    ['an upper-case name', '{"BATCH_SIZE": 1}', ['BATCH_SIZE (in c.json, line 1)']],
+    ['an object as a value', '{"batch_size": {}}', ['batch_size (in c.json, line 1)']],
+    ['a bad value', '{"batch_size": "many"}', ['batch_size (in c.json, line 1)']],
+    ['a repeated name', '{"batch_size": 1,\r\n"batch_size": 2}', ['CONFIG_FILE']],
+    ['an unknown name below others', '{\r\n"batch_size": 1,\r\n"size": 2}', ['size (in c.json, line 3)']],
+    ['an unsupported setting', '{"min_reputation": 0.1}', ['min_reputation (in c.json, line 1)']],
   ])('reject a config file with %s', (_, file, keys) => {
     expect(problemsOf(needed, file)).toEqual(keys);
   });

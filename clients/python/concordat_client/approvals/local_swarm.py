@@ -19,6 +19,7 @@ from ..encoding import base64url
 from ..envelope import client_id_of
 from ..errors import SwarmError
 from ..files import read_key
+from ..git_ignore import ANY_NAME, keep_out_of_git
 from ..native import SEED_BYTES
 from ..protocol_version import supports
 from ..swarm import Swarm
@@ -39,6 +40,7 @@ def ensure_key(file: Path, remedy: str = "run this program as the user who runs 
         with keeping("a key", file.parent, remedy):
             make_folder(file.parent)
             create_file(file, json.dumps({"format": "concordat.key.v1", "scheme": "ed25519", **pair}, indent=2) + "\n")
+    keep_out_of_git(file.parent, [file.name], ANY_NAME)
     return read_key(file)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
@@ -13,12 +14,15 @@ from ..addresses import address
 from ..epochs import EpochPin, parse_pin
 from ..errors import SwarmError, VerificationError, well_formed
 from ..files import object_once
+from ..git_ignore import keep_out_of_git
 from ..key_permissions import MOUNT_ADVICE
 from ..user_folders import expand_home
 
 T = TypeVar("T")
 
 FORMAT = "concordat.context.v1"
+_CLIENT_SECRETS = ("key.json", "token", "nats.nk")
+_OTHER_CLIENT_NAMES = r"(context|genesis)\.json|ca\.pem|member-.+\.pem|members|[0-9a-f]{16}\..+|\.lock"
 CONTEXT_BYTES_MAX = 1024 * 1024
 PATHS = ("genesis", "ca", "token_file", "key", "access_key", "operator_key", "nkey", "nats_ca", "nats_cert", "nats_key")
 FIELDS = ("swarm_id", "servers", "members", "orchestrator", "memory_logger", "nats", "pin_epoch", *PATHS)
@@ -69,13 +73,15 @@ def _is_text(value: object) -> bool:
     return isinstance(value, str) and value != ""
 
 
-def _check_fields(fields: Any) -> None:
+def _check_fields(fields: Any, text: str) -> None:
     if not isinstance(fields, dict) or fields.get("format") != FORMAT:
         raise ValueError(f'"format" must be "{FORMAT}"')
     for name in (*fields, "swarm_id", "genesis"):
         # If it ignored a misspelt "ca" or "pin_epoch", the client would trust more than the user intends.
         if name not in ("format", *FIELDS):
-            raise ValueError(f"{json.dumps(name)} is not one of the fields {', '.join(FIELDS)}")
+            before = re.split(re.escape(json.dumps(name, ensure_ascii=False)) + r"\s*:", text)[0]
+            line = before.count("\n") + 1
+            raise ValueError(f"{json.dumps(name)} is not one of the fields {', '.join(FIELDS)} (line {line})")
         if name in ("servers", "members"):
             if not isinstance(fields[name], list):
                 raise ValueError(f'"{name}" must be a list')
@@ -107,7 +113,7 @@ def _parse(file: Path) -> Context:
     if len(data) > CONTEXT_BYTES_MAX:
         raise ValueError(f"it exceeds the limit of {CONTEXT_BYTES_MAX} bytes")
     fields = json.loads(data, object_pairs_hook=object_once)
-    _check_fields(fields)
+    _check_fields(fields, data.decode(json.detect_encoding(data), errors="replace"))
     folder = _without_volume_version(file.resolve().parent)
     members = checked_members(fields.get("members", []))
     for member in (each for each in members if "ca" in each):
@@ -118,6 +124,9 @@ def _parse(file: Path) -> Context:
     if pin is None and "pin_epoch" in fields:
         raise ValueError('"pin_epoch" must be EPOCH or EPOCH:TABLE_HASH')
     paths = {name: absolute_path(fields[name], folder) for name in PATHS if name in fields}
+    # The directory may have been copied without its .gitignore, or be older than that file.
+    if secrets := [name for name in _CLIENT_SECRETS if folder / name in paths.values()]:
+        keep_out_of_git(folder, secrets, _OTHER_CLIENT_NAMES)
     servers = list(dict.fromkeys(_address_in("servers", each) for each in fields.get("servers", [])))
     return Context(file, fields["swarm_id"], paths, servers, members, pin)
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import cast
 
 from ..files import read_bytes
+from ..git_ignore import keep_out_of_git
 from .durable_files import create_file, discard, make_folder, sync, text_of
 from .file_pruning import FilePruning
 from .marker_files import MarkerFiles
@@ -136,11 +137,17 @@ class _TicketFiles:
         return None if text is None else cast(StoredOutcome, parse_record(text))
 
 
+_STORE_NAMES = (
+    r"store-id|secret|markers|due|calls|fence-.*|scan-\w+|\w+-\d+\.(begun|json)|\w{32}\.last|\.run-.*|\.[\w-]{36}"
+)
+
+
 class _FileStore:
     rolls_back = False
 
     def __init__(self, folder: Path) -> None:
         make_folder(folder)
+        keep_out_of_git(folder, [], _STORE_NAMES)
         # Open an existing store without writing, so that this also works on a full disk.
         if not (folder / "store-id").exists():
             create_file(folder / "store-id", str(uuid.uuid4()))

@@ -21,6 +21,7 @@ import {
   createGenesis,
   createMemberKeys,
   genesisText,
+  keepOutOfGit,
   keyFileOf,
   readGenesisFile,
   readMemberKey,
@@ -45,6 +46,15 @@ export const foldersIn = (out: string): readonly string[] =>
         .filter((entry) => entry.isDirectory() && isId(entry.name))
         .map(({ name }) => name)
     : [];
+
+/** The files of which each identity directory has at least one. */
+const IDENTITY_FILES = ['nats.nk', 'nats-server.conf', 'ca-key.pem'];
+
+/** Keeps the identity directories in `out` out of git. */
+export function ignoreIdentities(out: string): void {
+  const isIdentity = (name: string): boolean => IDENTITY_FILES.some((file) => existsSync(join(out, name, file)));
+  keepOutOfGit(out, foldersIn(out).filter(isIdentity), /^\.lock$/);
+}
 
 /**
  * Returns the genesis that the identity directories share, or undefined if there is none yet. Throws a CliError if they

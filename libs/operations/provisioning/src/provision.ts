@@ -10,7 +10,7 @@ import { checkAuthorityReplacement } from './authority-check';
 import { brokerConfig } from './broker-config';
 import { writeContexts } from './contexts';
 import { Files } from './files';
-import { foldersIn, type Founding, foundSwarm } from './found-swarm';
+import { foldersIn, type Founding, foundSwarm, ignoreIdentities } from './found-swarm';
 import { identitiesOf } from './identities';
 import { ServiceNames } from './kubernetes/service-names';
 import { nkeyIn } from './nkeys';
@@ -116,6 +116,7 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
   if (tokens) writeApiTokens(files, out, identities);
   names.save(files, out);
   writeContexts(files, out, genesis, { ...options, members, clients, names, tokens });
+  ignoreIdentities(out);
   return {
     genesis,
     identities: [...identities.map(({ name }) => name), ...servers],

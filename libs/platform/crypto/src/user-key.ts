@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { ANY_NAME, keepOutOfGit } from '@concordat/files';
 import { type SignatureScheme } from '@concordat/protocol';
 import { createKeyFile, KeyFileError } from './key-file';
 import { configFolder, type Environment } from './user-folders';
@@ -13,8 +14,9 @@ export function userKeyFile(env: Environment, scheme: SignatureScheme): string |
   return folder === undefined ? undefined : join(folder, `client-${scheme}.json`);
 }
 
-/** Creates a key file and its directory, unless the file exists. */
+/** Creates a key file in a directory of Concordat's, and that directory, unless the file exists. */
 export function ensureKeyFile(file: string, scheme: SignatureScheme): void {
+  keepOutOfGit(dirname(file), [basename(file)], ANY_NAME);
   if (existsSync(file)) return;
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   try {

@@ -34,7 +34,7 @@ export {
 } from './errors';
 export { createGenesis, genesisText, readGenesisFile, UNNAMED_GENESIS, writeGenesisFile } from './genesis-file';
 export { HttpApi, type ChangeState, type HttpCallOptions, type ProposalState } from './http-api';
-export { hasFormat, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';
+export { hasFormat, placeIn, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';
 export { aborted, FORCE_STOP_AFTER_MS, processLifetime, type Lifetime } from './lifetime';
 export { createMemberKeys, keyFileOf, localNodeId, makeKey, OPERATOR_KEY, readMemberKey } from './member-keys';
 export { fileStep, writing } from './output-file';
@@ -49,7 +49,7 @@ export { cellText, oneLine, renderFields, shortened } from './table';
 export { FollowedVoter } from './followed-voter';
 export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from '@concordat/crypto';
-export { makeFile, replaceFile, systemCode, type FileOwner } from '@concordat/files';
+export { ANY_NAME, keepOutOfGit, makeFile, replaceFile, systemCode, type FileOwner } from '@concordat/files';
 export { withArguments } from './ticket-arguments';
 export { type ComparedTicket, withEqual } from './ticket-comparison';
 export { requestTicket } from './ticket-request';

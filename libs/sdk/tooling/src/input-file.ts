@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { CertificateError, parseExactly } from '@concordat/client/verify';
-import { fileJson, fileText } from '@concordat/crypto';
+import { fileJson, fileText, lineOfField } from '@concordat/crypto';
 import { systemCode } from '@concordat/files';
 import { tryParseJson } from '@concordat/protocol';
 import { CliError, messageOf, usageError } from './errors';
@@ -66,6 +66,18 @@ function exactJson(bytes: Uint8Array): unknown {
 /** Reads a JSON file. Throws a CliError if the file is unreadable, invalid, or could be parsed in two ways. */
 export const readJson = (file: string, what: string, bytesMax?: number): unknown =>
   readWith(exactJson, file, what, bytesMax);
+
+/** A field that a schema has rejected. `keys` are the unknown fields of the object at `path`. */
+interface FieldIssue {
+  readonly path: readonly PropertyKey[];
+  readonly keys?: readonly string[];
+}
+
+/** Names the place of an issue in a file that `readJson` has read. A pipe cannot be read again, so it gets no line. */
+export function placeIn(file: string, { path, keys = [] }: FieldIssue): string {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return file;
+  return `${file}, line ${lineOfField(readText(file, 'file'), [...path, ...keys.slice(0, 1)])}`;
+}
 
 /** Reads an epoch chain that `concordat audit epochs --out` wrote, without verifying it. Throws a CliError on failure. */
 export const readChain = (file: string): unknown => readJson(file, 'epoch chain', CHAIN_BYTES_MAX);

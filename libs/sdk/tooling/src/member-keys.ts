@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { blsKeyOf, createKeyFile, KeyFileError, readKeyFile, type StoredKey } from '@concordat/crypto';
+import { keepOutOfGit } from '@concordat/files';
 import { nodeId, type MemberOptions, type NodeId, type SignatureScheme } from '@concordat/protocol';
 import { usageError } from './errors';
 
@@ -24,8 +25,9 @@ export function createMemberKeys(
   scheme: SignatureScheme,
   withBlsKeys: boolean,
 ): MemberOptions[] {
-  return Array.from({ length: count }, (_, index) => {
-    const node = localNodeId(index);
+  const nodes = Array.from({ length: count }, (_, index) => localNodeId(index));
+  keepOutOfGit(folder, nodes, /^lost\+found$/);
+  return nodes.map((node) => {
     const { publicKey, privateKey } = freshKey(folder, node, scheme);
     return { nodeId: node, publicKey, ...(withBlsKeys ? { bls: blsKeyOf(privateKey) } : {}) };
   });

@@ -37,6 +37,7 @@ import {
 } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { integer, publicKeyArgument } from '../../arguments/options';
+import { ignoreKeyFile } from '../../output/ignored-key';
 import { type Session } from '../../session';
 import { warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { foundingOptions } from '../../arguments/founding-options';
@@ -122,6 +123,7 @@ function makeGenesis(options: GenesisOptions, session: Session): ExitCode {
   const settings = settingsOf(options, countOf(options), options.f);
   const members = withChoices(membersOf(options, needsBlsKeys(settings)), options);
   const operators = [...operator, ...keyFiles.map((file) => makeKey(file, scheme).publicKey)];
+  for (const file of keyFiles) ignoreKeyFile(file, session.output);
   const genesis = createGenesis({ ...options, ...settings, members, operators, operatorThreshold, guards });
   warnOfThresholdOne(session.output, options, genesis.table);
   if (out === undefined) {

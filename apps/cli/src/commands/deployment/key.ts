@@ -5,6 +5,7 @@ import { Files, nkeyIn } from '@concordat/provisioning';
 import { isClientId } from '@concordat/shared-state/display-names';
 import { EXIT, makeKey, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { ignoreKeyFile } from '../../output/ignored-key';
 import { type Session } from '../../session';
 
 interface KeyOptions {
@@ -47,6 +48,7 @@ export function registerKey(program: Command, session: Session): void {
       session.action((file: string, { scheme, bls, nkey, replaces }: KeyOptions) => {
         if (nkey === true) return makeNkey(file, session);
         const key = makeKey(file, scheme, replaces);
+        ignoreKeyFile(file, session.output);
         const more = bls === true ? blsKeyOf(key.privateKey) : undefined;
         const parts = more === undefined ? [] : [more.publicKey, more.possession];
         const publicKey = [key.publicKey, ...parts].map(toBase64Url).join(':');
@@ -67,6 +69,7 @@ function makeNkey(file: string, session: Session): ExitCode {
   if (existsSync(file))
     throw usageError(`${file} already exists, and keys are never overwritten. Choose another file.`);
   const publicKey = nkeyIn(new Files(), file);
+  ignoreKeyFile(file, session.output);
   session.output.result({ file, public_key: publicKey }, () =>
     renderFields([
       ['nkey', file],

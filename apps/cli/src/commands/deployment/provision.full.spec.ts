@@ -84,7 +84,11 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
     const folder = join(temporary.path, 'all');
     const guard = [...COMMON, ...SERVER, 'key.json', 'tokens.json'].sort();
     expect(
-      Object.fromEntries(readdirSync(folder).map((name) => [name, readdirSync(join(folder, name)).sort()])),
+      Object.fromEntries(
+        readdirSync(folder)
+          .filter((name) => name !== '.gitignore')
+          .map((name) => [name, readdirSync(join(folder, name)).sort()]),
+      ),
     ).toEqual({
       'node-0': [...COMMON, ...SERVER, 'key.json', 'tokens.json'].sort(),
       orchestrator: guard,

@@ -1,12 +1,14 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { GUARD_ROLES } from '@concordat/guards';
 import { equalBytes, isId, needsBlsKeys, type Genesis } from '@concordat/protocol';
 import {
+  ANY_NAME,
   checkSnapshotStart,
   createGenesis,
   createMemberKeys,
   fileStep,
+  keepOutOfGit,
   keepSnapshot,
   keyFileOf,
   OPERATOR_KEY,
@@ -24,7 +26,7 @@ import {
   formSupports,
   type OperatorForm,
 } from './operator-form';
-import { createOperatorKeys, publicKeyIn } from './operator-keys';
+import { createOperatorKeys, operatorKeyFiles, publicKeyIn } from './operator-keys';
 import { checkForm, settingsOf, type SwarmForm } from './swarm-form';
 
 /** The file paths of one member of a local swarm. */
@@ -50,6 +52,9 @@ export interface SwarmState {
   /** One sentence for each repair that was made while opening the directory. */
   readonly repaired: readonly string[];
 }
+
+/** What else `concordat up` and the clients write into a swarm's directory. */
+const OTHER_NAMES = /^(genesis(-copy)?\.json|addresses\.json|predecessor\.snapshot|up\.sock|approvals|\.lock)$/;
 
 /** The default name of a new swarm. */
 export const DEFAULT_SWARM = 'local';
@@ -87,16 +92,14 @@ export function openSwarmState(options: {
   checkForm(folder, form, genesis.table, way);
   checkSnapshotStart(folder, form, genesis, way);
   checkOperatorForm(folder, form, genesis.table);
-  return {
-    genesis,
-    genesisFile,
-    members: [
-      ...genesis.table.members.map(({ nodeId }) => memberPathsIn(folder, genesis, nodeId)),
-      ...added(folder, genesis),
-    ],
-    created,
-    repaired,
-  };
+  const members = [
+    ...genesis.table.members.map(({ nodeId }) => memberPathsIn(folder, genesis, nodeId)),
+    ...added(folder, genesis),
+  ];
+  const operators = operatorKeyFiles(folder, genesis.table).map((file) => basename(file));
+  const secrets = [...operators, ...members.map(({ nodeId }) => nodeId), 'guards', 'nats'];
+  keepOutOfGit(folder, secrets, basename(dirname(resolve(folder))) === '.concordat' ? ANY_NAME : OTHER_NAMES);
+  return { genesis, genesisFile, members, created, repaired };
 }
 
 /**

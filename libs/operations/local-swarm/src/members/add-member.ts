@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isId } from '@concordat/protocol';
-import { CliError, EXIT, localNodeId, makeKey, readMemberKey, usageError } from '@concordat/tooling';
+import { CliError, EXIT, keepOutOfGit, localNodeId, makeKey, readMemberKey, usageError } from '@concordat/tooling';
 import { type MemberPaths, memberPathsIn, type SwarmState } from '../folder/state-folder';
 import { freePorts } from '../processes/ports';
 import { StartWait } from '../start/start-wait';
@@ -35,6 +35,7 @@ export function createMemberPaths(
   const node = wanted ?? nextName(folder);
   const own = join(folder, node);
   if (existsSync(own)) throw usageError(`${own} already exists: \`concordat up\` runs this member.`);
+  keepOutOfGit(folder, [node]);
   mkdirSync(own, { mode: 0o700 });
   const paths = memberPathsIn(folder, genesis, node);
   makeKey(paths.keyFile, genesis.table.signatureScheme);

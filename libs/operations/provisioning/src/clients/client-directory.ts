@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { nativeHash, type StoredKey } from '@concordat/crypto';
+import { ignoreClientFolder, nativeHash, type StoredKey } from '@concordat/crypto';
 import { equalBytes, type SignatureScheme, swarmId } from '@concordat/protocol';
 import {
   CONTEXT_FILE,
@@ -40,6 +40,13 @@ export class ClientDirectory {
     this.tokenFile = join(dir, 'token');
     this.nkeyFile = join(dir, 'nats.nk');
     this.contextFile = join(dir, CONTEXT_FILE);
+  }
+
+  /** Creates the directory, and keeps it out of git. Returns false if it exists. */
+  create(): boolean {
+    const isNew = this.files.folder(this.dir);
+    ignoreClientFolder(this.dir);
+    return isNew;
   }
 
   context(): SwarmContext | undefined {

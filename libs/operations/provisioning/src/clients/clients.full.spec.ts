@@ -84,6 +84,7 @@ describe('a party that manages its clients', () => {
   it('gives a client with limits neither a token nor an nkey', async () => {
     await grant('payer', { terms: { role: 'restricted' } });
     expect(readdirSync(at('payer'))).toEqual([
+      '.gitignore',
       'ca.pem',
       'context.json',
       'genesis.json',

@@ -149,7 +149,7 @@ export async function grantClient(sponsor: Sponsor, grant: Grant): Promise<Clien
   const how = accessFormOf(sponsor, grant);
   const directory = new ClientDirectory(out);
   // An existing directory could contain credentials that were revoked.
-  if (existsSync(out) || !directory.files.folder(out)) throw usageError(`${out} already exists: choose another --out.`);
+  if (existsSync(out) || !directory.create()) throw usageError(`${out} already exists: choose another --out.`);
   const ownRequest = (key: StoredKey) => ({ ...requestAdmission(genesis, party, name, key), clientId: key.clientId });
   let result: ClientResult;
   let keyId: string;

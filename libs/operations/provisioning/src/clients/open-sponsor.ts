@@ -7,6 +7,7 @@ import { type Genesis } from '@concordat/protocol';
 import { CONTEXT_FILE, keyFileOf, readGenesisFile, readText, usageError } from '@concordat/tooling';
 import { memberUrlsIn } from '../contexts';
 import { Files } from '../files';
+import { ignoreIdentities } from '../found-swarm';
 import { foldersIn } from '../found-swarm';
 import { membersAt } from '../party/party-context';
 import { type PartyFolder, SETTINGS_FILE } from '../party/party-folder';
@@ -113,6 +114,7 @@ export async function withSponsor<T>(options: SponsorOptions, work: Work<T>): Pr
   const { dir } = options;
   const genesisFile = join(dir, isProvisionedDir(dir) ? 'operator' : '', 'genesis.json');
   if (isPartyDir(dir) || !existsSync(genesisFile)) return changeParty(dir, (folder) => asParty(folder, options, work));
+  if (isProvisionedDir(dir)) ignoreIdentities(dir);
   const files = Files.ownedLike(dir);
   return withLock(files, dir, () => asMember(files, readGenesisFile(genesisFile), options, work));
 }

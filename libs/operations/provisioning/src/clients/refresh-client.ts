@@ -111,6 +111,7 @@ export async function refreshClient(
   const record = await currentRecord(sponsor, name, directory);
   if (record === undefined) await checkNoPasskey(sponsor, name);
   await checkRefresh(sponsor, name, directory);
+  directory.create();
   renewCredentials(sponsor, record, directory);
   const isIssued = hasCredentials(folder, name);
   const hasOnlyToken = record === undefined && isIssued;

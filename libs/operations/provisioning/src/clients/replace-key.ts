@@ -66,7 +66,7 @@ export function prepareReplacement(
   const directory = new ClientDirectory(out);
   const requested = request === undefined ? undefined : readReplacement(genesis, client, request);
   checkDirectory(sponsor, client, directory, requested?.key);
-  directory.files.folder(out);
+  directory.create();
   if (requested === undefined && !existsSync(directory.keyFile)) {
     makeKey(directory.keyFile, genesis.table.signatureScheme, client.id);
     directory.files.adopt(directory.keyFile);

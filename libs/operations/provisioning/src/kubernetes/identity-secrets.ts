@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GUARDS } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
-import { fileStep, makeFile, usageError } from '@concordat/tooling';
+import { fileStep, keepOutOfGit, makeFile, usageError } from '@concordat/tooling';
 import { z } from 'zod';
 
 const IDENTITY_LABEL = 'concordat/identity';
@@ -100,13 +100,15 @@ export function restoreIdentities(
       );
     return { identity, data };
   });
+  const names = identities.map(({ identity }) => identity);
+  keepOutOfGit(out, names, /^\.lock$/);
   let written = 0;
   for (const { identity, data } of identities) {
     mkdirSync(join(out, identity), { recursive: true, mode: 0o700 });
     for (const [file, content] of Object.entries(data))
       if (writeOnce(join(out, identity, file), Buffer.from(content, 'base64'))) written++;
   }
-  return { identities: identities.map(({ identity }) => identity), written };
+  return { identities: names, written };
 }
 
 function secretsIn(text: string): z.infer<typeof listShape>['items'] {

@@ -112,6 +112,7 @@ async function createParty(
     throw usageError(`${folder.path(SETTINGS_FILE)} already exists: choose another --dir for a new party.`);
   if (genesis !== undefined && genesis.table.signatureScheme !== SCHEME)
     throw usageError(`the swarm signs with ${genesis.table.signatureScheme}, but a party needs ${SCHEME}.`);
+  folder.keepOutOfGit();
   const owner = { name: folder.name, ca: await certify(folder, host) };
   const member = keyIn(folder, 'member', 'key.json');
   const bls = blsKeyOf(member.privateKey);

@@ -3,7 +3,15 @@ import { isIPv6 } from 'node:net';
 import { join, resolve } from 'node:path';
 import { GUARDS, type GuardName } from '@concordat/local-swarm';
 import { type Genesis } from '@concordat/protocol';
-import { readGenesisFile, readJson, readText, usageError } from '@concordat/tooling';
+import {
+  keepOutOfGit,
+  OPERATOR_KEY,
+  placeIn,
+  readGenesisFile,
+  readJson,
+  readText,
+  usageError,
+} from '@concordat/tooling';
 import { z } from 'zod';
 import { ClientStore } from '../clients/client-store';
 import { Files, jsonText } from '../files';
@@ -31,6 +39,9 @@ export const ADMIN = 'admin';
 export const LOOPBACK = '127.0.0.1';
 const PUBLIC_SUFFIX = '.party.json';
 
+const OTHER_NAMES =
+  /^((.*\.)?party\.json|(genesis|context|tokens)\.json|ca\.pem|predecessor\.snapshot|admin|peers|\.lock|\.running)$/;
+
 export const addressOf = (host: string, at: number): string => `${isIPv6(host) ? `[${host}]` : host}:${at}`;
 
 /** Returns the name of a party's member or guard in the member table and in NATS subjects. */
@@ -57,7 +68,11 @@ export class PartyFolder {
       throw usageError(
         `${file} does not exist: pass the party's directory with --dir, or create it with \`concordat party init\`.`,
       );
-    return new PartyFolder(dir, parsed(partySettings, readJson(file, 'party settings'), file));
+    const json = readJson(file, 'party settings');
+    const issue = partySettings.safeParse(json).error?.issues[0];
+    const folder = new PartyFolder(dir, parsed(partySettings, json, issue ? placeIn(file, issue) : file));
+    folder.keepOutOfGit();
+    return folder;
   }
 
   get name(): string {
@@ -80,6 +95,11 @@ export class PartyFolder {
 
   path(...names: readonly string[]): string {
     return join(this.dir, ...names);
+  }
+
+  keepOutOfGit(): void {
+    const admin = ['key.json', 'token', 'nats.nk'].map((name) => `${ADMIN}/${name}`);
+    keepOutOfGit(this.dir, [OPERATOR_KEY, 'authority', 'broker', ...this.services, 'abandoned', ...admin], OTHER_NAMES);
   }
 
   peerFile(name: string): string {

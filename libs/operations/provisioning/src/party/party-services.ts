@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { parseEnv } from 'node:util';
 import { nativeHash } from '@concordat/crypto';
 import { CLIENT_CHANGES, isListening, type ServiceName, type ServiceSpec } from '@concordat/local-swarm';
 import { swarmId } from '@concordat/protocol';
@@ -9,6 +8,7 @@ import { checkNeverVoted, VOTING_STATE } from './earlier-votes';
 import { USERS_SECTION } from './party-broker';
 import { LOOPBACK, type PartyFolder } from './party-folder';
 import { authorityKeyOf } from './public-file';
+import { readSettingsFile } from './settings-file';
 
 const BROKER_FILES = ['nats-server.conf', 'parties-ca.pem', 'tls.pem'];
 /** A reload fails without harm while the key does not match the certificate, but a restart would end the server. */
@@ -37,12 +37,10 @@ function fixedPart(text: string, file: string): string {
   return basename(file) === 'nats-server.conf' ? (text.split(USERS_SECTION)[0] ?? '') : '';
 }
 
-const settingsIn = (file: string): NodeJS.ProcessEnv => ({ ...parseEnv(readText(file, 'settings file')) });
-
 /** Returns the settings that the administrator has added for a service. */
 export function localSettings(folder: PartyFolder, name: ServiceName): NodeJS.ProcessEnv {
   const file = folder.path(name, 'local.env');
-  return existsSync(file) ? settingsIn(file) : {};
+  return existsSync(file) ? readSettingsFile(file, name) : {};
 }
 
 function specOf(folder: PartyFolder, name: ServiceName): ServiceSpec {
@@ -61,7 +59,7 @@ function specOf(folder: PartyFolder, name: ServiceName): ServiceSpec {
     settings: () => ({
       // The settings of release 0.3.0 lack this directory.
       ...(name === 'member' ? { CLIENT_CHANGES_DIR: CLIENT_CHANGES } : {}),
-      ...(name === 'broker' ? {} : settingsIn(folder.path(name, 'settings.env'))),
+      ...(name === 'broker' ? {} : readSettingsFile(folder.path(name, 'settings.env'))),
       ...localSettings(folder, name),
     }),
   };
@@ -74,5 +72,8 @@ export function partyServices(folder: PartyFolder, names: readonly ServiceName[]
   const all: readonly ServiceName[] = ['broker', ...folder.services];
   const missing = names.find((name) => !all.includes(name));
   if (missing !== undefined) throw usageError(`${folder.name} has no ${missing}: choose from ${all.join(', ')}.`);
-  return all.filter((name) => names.length === 0 || names.includes(name)).map((name) => specOf(folder, name));
+  const specs = all.filter((name) => names.length === 0 || names.includes(name)).map((name) => specOf(folder, name));
+  // An invalid file must fail before the first service starts.
+  for (const { settings } of specs) settings();
+  return specs;
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ROLES } from '@concordat/api';
-import { fileJson, JsonFileError } from '@concordat/crypto';
+import { fileText, JsonFileError, lineOfField, settingsJson } from '@concordat/crypto';
 import { isId } from '@concordat/protocol';
 import { z } from 'zod';
 import { type Problem } from '../problems/problems';
@@ -81,7 +81,7 @@ class ApiTokens implements Access {
     try {
       this.bytes = readFileSync(this.path);
       if (before?.equals(this.bytes) === true) return true;
-      const read = entriesIn(fileJson(this.bytes));
+      const read = entriesIn(this.bytes);
       this.faults = 'faults' in read ? read.faults : [];
       if ('entries' in read) this.byDigest = new Map(read.entries.map((each) => [each.token_sha256, each]));
     } catch (error) {
@@ -109,12 +109,15 @@ export function readApiTokens(list: string, problems: SettingProblem[]): Access 
   };
 }
 
-function entriesIn(json: unknown): Reading {
-  const read = file.safeParse(json);
+function entriesIn(bytes: Uint8Array): Reading {
+  const read = file.safeParse(settingsJson(bytes));
   if (read.success) return { entries: read.data };
-  const faults = read.error.issues.map(({ path: at, message, code }) => {
+  const faults = read.error.issues.map((issue) => {
+    const { path: at, message } = issue;
     const location = at.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`)).join('');
-    return code === 'unrecognized_keys' ? `${location} has an unknown field` : `${location} ${message}`.trim();
+    const [unknown] = issue.code === 'unrecognized_keys' ? issue.keys : [];
+    const line = lineOfField(fileText(bytes), unknown === undefined ? at : [...at, unknown]);
+    return `${location} ${unknown === undefined ? message : 'has an unknown field'}, at line ${line}`.trim();
   });
   return { faults };
 }

@@ -1,6 +1,6 @@
 import { costField } from '@concordat/api';
 import { BOUNDS } from '@concordat/shared-state';
-import { cellText, readJson, usageError } from '@concordat/tooling';
+import { cellText, placeIn, readJson, usageError } from '@concordat/tooling';
 import { z } from 'zod';
 
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -55,7 +55,9 @@ export function parseRules(json: unknown, source: string): readonly Rule[] {
   if (data !== undefined) return data.rules;
   const [issue] = error.issues;
   throw usageError(
-    cellText(`invalid rules in ${source}: ${issue?.path.join('.') || 'the file'}: ${issue?.message ?? ''}.`),
+    cellText(
+      `invalid rules in ${placeIn(source, issue ?? { path: [] })}: ${issue?.path.join('.') || 'the file'}: ${issue?.message ?? ''}.`,
+    ),
   );
 }
 

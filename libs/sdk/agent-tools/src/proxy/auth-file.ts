@@ -9,12 +9,12 @@ export const AUTH_FILE_BYTES_MAX = 65_536;
 const HEADER = /^(authorization(?=:)|[\w-]+(?=:\s)):\s*([ -~]+)$/i;
 const TOKEN = /^(?!bearer$|\{|.*:$)(?:(bearer|basic) +)?([!-~]+)$/i;
 
-function headerIn(line: string, isOnlyLine: boolean): [string, string] {
+function headerIn(line: string, number: number, isOnlyLine: boolean): [string, string] {
   const [, name, value = ''] = HEADER.exec(line) ?? [];
   if (name !== undefined) return [name.toLowerCase(), value];
   const [, scheme = 'Bearer', token] = TOKEN.exec(line) ?? [];
   if (token !== undefined && isOnlyLine) return ['authorization', `${scheme} ${token}`];
-  throw new Error("must contain one token, or lines of the form 'Name: value'");
+  throw new Error(`must contain one token, or lines of the form 'Name: value': see line ${number}`);
 }
 
 function readHeaders(path: string): HeaderValues {
@@ -22,11 +22,17 @@ function readHeaders(path: string): HeaderValues {
   if (!stats.isFile() || stats.size > AUTH_FILE_BYTES_MAX)
     throw new Error(`must be a regular file of at most ${AUTH_FILE_BYTES_MAX} bytes`);
   const lines = fileText(readFileSync(path))
-    .split(/[\r\n]/)
-    .map((line) => line.trim().replace(/^(["'])(.*)\1$/, '$2'))
-    .filter((line) => line !== '' && !line.startsWith('# '));
+    .split(/\r\n?|\n/)
+    .map((line, index) => ({ line: line.trim().replace(/^(["'])(.*)\1$/, '$2'), number: index + 1 }))
+    .filter(({ line }) => line !== '' && !line.startsWith('# '));
   if (lines.length === 0) throw new Error('is empty');
-  return Object.fromEntries(lines.map((line) => headerIn(line, lines.length === 1)));
+  const headers = new Map<string, string>();
+  for (const { line, number } of lines) {
+    const [name, value] = headerIn(line, number, lines.length === 1);
+    if ((headers.get(name) ?? value) !== value) throw new Error(`gives a header a second value at line ${number}`);
+    headers.set(name, value);
+  }
+  return Object.fromEntries(headers);
 }
 
 /** Credentials that another program refreshes. No message quotes the content, or the path, which may be a token. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type TicketStore } from '@concordat/client';
 import { writableStore } from '@concordat/client/internal';
-import { syncFolder } from '@concordat/files';
+import { keepOutOfGit, syncFolder } from '@concordat/files';
 import { makeFile, replaceFile, systemCode } from '@concordat/tooling';
 import { KEEP_MS, type ProxyStore, type RecordId } from './proxy-store';
 
@@ -60,6 +60,7 @@ export class DirectoryStore implements ProxyStore {
   static async open(folder: string, secret: Uint8Array): Promise<DirectoryStore> {
     const results = await writableStore(folder, 'choose another directory with --store');
     await mkdir(join(folder, 'calls'), { recursive: true, mode: 0o700 });
+    keepOutOfGit(folder, ['secret']);
     const file = join(folder, 'secret');
     if ((await unlessRaced(() => stat(file))) === undefined) makeFile(file, secret);
     return new DirectoryStore(folder, results, await readFile(file));

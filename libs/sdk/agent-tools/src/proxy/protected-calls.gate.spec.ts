@@ -279,7 +279,7 @@ describe("the MCP proxy's on-disk records of tool calls with undelivered results
       utimesSync(join(scene.folder, file), 0, 0);
     }
     await store.prune();
-    expect(readdirSync(scene.folder).sort()).toEqual(['calls', 'invoice-17.last', 'secret', 'store-id']);
+    expect(readdirSync(scene.folder).sort()).toEqual(['.gitignore', 'calls', 'invoice-17.last', 'secret', 'store-id']);
     expect(readdirSync(join(scene.folder, 'calls')).sort()).toEqual(names.slice(1));
   });
 

@@ -1,3 +1,4 @@
+import { lineOfField } from '@concordat/crypto';
 import { brokerAddresses } from '@concordat/nats';
 import { isId } from '@concordat/protocol';
 import { parsePin } from '../epochs/epoch-pin';
@@ -104,12 +105,10 @@ function isMember(value: unknown): boolean {
   );
 }
 
-function faultIn({
-  format,
-  servers = [],
-  members = [],
-  ...texts
-}: Readonly<Record<string, unknown>>): string | undefined {
+function faultIn(
+  { format, servers = [], members = [], ...texts }: Readonly<Record<string, unknown>>,
+  text: string | undefined,
+): string | undefined {
   if (format !== CONTEXT_FORMAT) return `"format" must be "${CONTEXT_FORMAT}"`;
   if (!Array.isArray(servers) || !servers.every(isText)) return '"servers" must be a list of URLs';
   if (!Array.isArray(members) || !members.every(isMember))
@@ -117,7 +116,10 @@ function faultIn({
   // A misspelled field must not be ignored: without "ca" or "pin_epoch", a command trusts more than the user intends.
   const known = FIELDS.map(jsonName);
   const unknown = Object.keys(texts).find((name) => !known.includes(name));
-  if (unknown !== undefined) return `${JSON.stringify(unknown)} is not one of the fields ${known.join(', ')}`;
+  if (unknown !== undefined) {
+    const line = text === undefined ? '' : ` (line ${lineOfField(text, [unknown])})`;
+    return `${JSON.stringify(unknown)} is not one of the fields ${known.join(', ')}${line}`;
+  }
   const invalid = ['swarm_id', 'genesis', ...Object.keys(texts)].find((name) => !isText(texts[name]));
   return invalid && `"${invalid}" must be a non-empty string`;
 }
@@ -147,9 +149,9 @@ function membersIn(listed: readonly (Omit<ContextMember, 'nodeId'> & { readonly 
 }
 
 /** Validates the content of a context file, and normalizes its addresses. Throws an Error that says what is wrong. */
-export function contextFromJson(value: unknown): SwarmContext {
+export function contextFromJson(value: unknown, text?: string): SwarmContext {
   const json = Object(value) as Readonly<Record<string, unknown>>;
-  const fault = faultIn(json);
+  const fault = faultIn(json, text);
   if (fault !== undefined) throw new Error(fault);
   const fields = FIELDS.filter((field) => jsonName(field) in json).map((field) => [field, json[jsonName(field)]]);
   const context = { servers: [], ...Object.fromEntries(fields) } as SwarmContext;

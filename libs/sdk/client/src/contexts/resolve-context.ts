@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { configFolder, expandHome, nativeHash } from '@concordat/crypto';
+import { CLIENT_SECRETS, configFolder, expandHome, fileText, ignoreClientFolder, nativeHash } from '@concordat/crypto';
 import { genesisFromJson, isId, swarmId } from '@concordat/protocol';
 import { ContextError } from './context-error';
 import { exactJson, readParsed } from './context-files';
@@ -76,9 +76,19 @@ function withoutVolumeVersion(folder: string): string {
 }
 
 function contextIn(file: string, env: Environment, name = file): NamedContext {
-  const context = readParsed(file, 'context', (bytes) => contextFromJson(exactJson(bytes)), CONTEXT_BYTES_MAX);
+  const context = readParsed(
+    file,
+    'context',
+    (bytes) => contextFromJson(exactJson(bytes), fileText(bytes)),
+    CONTEXT_BYTES_MAX,
+  );
   const folder = withoutVolumeVersion(dirname(realpathSync(file)));
-  return { ...withPaths(context, (path) => resolve(folder, withHome(path, env))), name, file };
+  const resolved = withPaths(context, (path) => resolve(folder, withHome(path, env)));
+  // The directory may have been copied without its .gitignore, or be older than that file.
+  const { key, accessKey, tokenFile, nkey } = resolved;
+  const secrets = CLIENT_SECRETS.filter((each) => [key, accessKey, tokenFile, nkey].includes(join(folder, each)));
+  if (secrets.length > 0) ignoreClientFolder(folder, secrets);
+  return { ...resolved, name, file };
 }
 
 /** Describes the swarm that `concordat up` runs in a directory. */
