@@ -39,7 +39,7 @@ def _choice(field: str, value: str, names: list[str]) -> bytes:
 def create_request(value: object, expires_at_ms: int, fields: Json) -> Request:
     """Encodes a proposal. Raises for invalid input here, before the request shares an envelope with other requests."""
     data = written(value).encode()
-    metadata = b"" if fields.get("metadata") is None else written(fields["metadata"]).encode()
+    metadata = b"" if fields.get("metadata") is None else written(fields["metadata"], path="metadata").encode()
     for name, size, limit in ("value", len(data), VALUE_BYTES_MAX), ("metadata", len(metadata), METADATA_BYTES_MAX):
         if size > limit:
             raise SwarmError(413, "PAYLOAD_TOO_LARGE", f"{name} has {size} bytes, but the limit is {limit}")

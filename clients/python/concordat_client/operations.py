@@ -159,5 +159,5 @@ def http_call(route: Route, fields: Json) -> tuple[str, bytes | None]:
     query = "&".join(
         f"{urllib.parse.quote(key)}={take(key)}" for key in list(left) if method == "GET" or key in route.query
     )
-    body = "{" + ", ".join(f"{json.dumps(key)}: {written(value)}" for key, value in left.items()) + "}"
+    body = "{" + ", ".join(f"{json.dumps(key)}: {written(value, path=key)}" for key, value in left.items()) + "}"
     return f"{path}?{query}" if query else path, body.encode() if method == "POST" else None

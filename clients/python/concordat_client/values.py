@@ -9,6 +9,7 @@ import decimal
 import json
 import math
 import re
+from collections.abc import Mapping
 from typing import Any, NoReturn
 
 from .encoding import base64url
@@ -18,12 +19,36 @@ class JsonText(str):
     """JSON text that is proposed exactly as written, for example JsonText('{"price": 1.10}')."""
 
 
-def written(value: object, compact: bool = False) -> str:
-    """Returns the JSON text of a value to propose."""
+def check_json(value: object, path: str, parents: tuple[int, ...] = ()) -> None:
+    """Raises a TypeError or ValueError that names the part of a value that JSON would alter (specification 20.12)."""
+    if isinstance(value, JsonText):
+        raise TypeError(f"{path}: a JsonText would become a string here, so write the whole value as one JsonText")
+    if isinstance(value, float) and not math.isfinite(value):
+        raise ValueError(f"{path}: JSON has no {value}: pass None or a string")
+    if value is None or isinstance(value, (str, int, float)):
+        return
+    if id(value) in parents:
+        raise ValueError(f"{path}: contains itself")
+    inner = (*parents, id(value))
+    if isinstance(value, (list, tuple)):
+        for at, item in enumerate(value):
+            check_json(item, f"{path}[{at}]", inner)
+    elif isinstance(value, Mapping):
+        for name, field in value.items():
+            if not isinstance(name, str):
+                raise TypeError(f"{path}: has a key of type {type(name).__name__}: convert the keys to strings")
+            check_json(field, f"{path}.{name[:40]}", inner)
+    else:
+        raise TypeError(f"{path}: JSON has no {type(value).__name__}: convert it to a dict, list, string or number")
+
+
+def written(value: object, compact: bool = False, path: str = "value") -> str:
+    """Returns the JSON text of a value to propose. `path` names the value in errors."""
     if isinstance(value, JsonText):
         parse(value)
         return value.strip(" \t\n\r")
-    text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":") if compact else None)
+    check_json(value, path)
+    text = json.dumps(value, ensure_ascii=False, default=dict, separators=(",", ":") if compact else None)
     return re.sub("[\ud800-\udfff]", lambda half: f"\\u{ord(half[0]):04x}", text)
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from typing import Any
 
@@ -35,8 +34,8 @@ def input_text(value: object) -> str:
             text = written(value)
             reject_rounded(text)
         else:
-            text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), default=dict)
-    except ValueError as error:
+            text = written(value, compact=True, path="input")
+    except (TypeError, ValueError) as error:
         message = f"input: is not JSON: {error}" if isinstance(value, JsonText) else str(error)
         raise refusal("INVALID_FIELD", message) from None
     if (size := len(text.encode())) > INPUT_BYTES_MAX:
