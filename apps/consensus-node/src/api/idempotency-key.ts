@@ -10,8 +10,7 @@ const PRINTABLE_ASCII = /^[ -~]+$/;
 
 /** Returns a call's idempotency key, from its field or its header. Throws an ApiError for an invalid header. */
 export function idempotencyKeyOf(field: string | undefined, { header }: Call): string | undefined {
-  // NATS compares the names of headers with their case.
-  const text = header(HEADER) ?? header(HEADER.toLowerCase());
+  const text = header(HEADER);
   if (text === undefined) return field;
   const key = BARE.test(text) ? text : QUOTED.exec(text)?.[1]?.replace(/\\(.)/g, '$1');
   if (key === undefined || !PRINTABLE_ASCII.test(key))

@@ -153,6 +153,8 @@ describe("a member's WebSocket API", () => {
     ['/other', '404'],
     ['/ws/a?events=all', '400'],
     ['/ws/a?after=soon', '400'],
+    ['/ws/a?cursor=1', '400'],
+    ['/ws/a?events=decided&events=threat', '400'],
   ])('refuses a connection with an invalid path or query (URL %s, HTTP status %s)', async (path, status) => {
     await expect(watch(path)).rejects.toThrow(status);
   });

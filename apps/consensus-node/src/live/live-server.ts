@@ -172,12 +172,23 @@ export class LiveServer {
   }
 }
 
-/** Returns the query of a connection request. Throws an ApiError for an invalid path. */
+const PARAMETERS = ['events', 'after'];
+
+/** Returns the query of a connection request. Throws an ApiError for an invalid path or an unknown parameter. */
 function queryOf(request: IncomingMessage): URLSearchParams {
   const { pathname, searchParams } = new URL(request.url ?? '/', 'http://member');
   const name = /^\/ws\/([^/]+)$/.exec(pathname)?.[1];
   if (name === undefined) throw new ApiError(404, 'NOT_FOUND', 'WebSockets are served at /ws/{node_id}');
   if (!isId(name)) throw new ApiError(400, 'INVALID_FIELD', 'node_id must match [A-Za-z0-9_-]{1,63}');
+  const unknown = [...searchParams.keys()].find(
+    (each, at, all) => !PARAMETERS.includes(each) || all.indexOf(each) < at,
+  );
+  if (unknown !== undefined)
+    throw new ApiError(
+      400,
+      'INVALID_FIELD',
+      `${unknown.slice(0, 80)} is unknown or repeated: pass events and after, each at most once`,
+    );
   return searchParams;
 }
 

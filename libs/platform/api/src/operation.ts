@@ -65,11 +65,6 @@ export interface Operation {
   /** The fields of a POST that are sent in the query. */
   readonly query?: readonly string[];
   /**
-   * If set, the operation ignores unknown query parameters, because process supervisors and released clients may send
-   * some. Other operations reject them.
-   */
-  readonly ignoresQuery?: true;
-  /**
    * The name of the NATS request/reply endpoint. Two operations may share an endpoint, such as a list and its single
    * item: a request that contains the second operation's path fields selects the second operation.
    */
@@ -98,7 +93,7 @@ export interface Operation {
   readonly document?: z.ZodType;
   /** The fields that are passed to `request` as the exact JSON text that the sender wrote. */
   readonly verbatim?: readonly string[];
-  /** The operation's specific headers, each with a description. */
+  /** The operation's specific headers, each with a description. It rejects other conditions and idempotency keys. */
   readonly headers?: Readonly<Record<string, string>>;
   /** An example of a valid request. Signed requests have no example, because a signature is valid in only one swarm. */
   readonly example?: Readonly<Record<string, unknown>>;

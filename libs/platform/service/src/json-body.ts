@@ -2,6 +2,7 @@ import { type RawBodyRequest } from '@nestjs/common';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { ApiError } from '@concordat/api';
 import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import { invalidFields } from './parsed';
 
 /** A parsed request body, or the reason why it is invalid. The reason completes the sentence "body is ...". */
 type BodyReading = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: string };
@@ -27,6 +28,9 @@ const notJson = (): ApiError =>
 
 const malformed = (reason: string): ApiError =>
   new ApiError(400, 'MALFORMED_JSON', `body is ${reason}`, [{ field: 'body', message: `is ${reason}` }]);
+
+const unexpectedBody = (method: string): ApiError =>
+  invalidFields([{ field: 'body', message: `is not read by ${method}: send the fields as query parameters` }]);
 
 const isEmpty = (headers: IncomingHttpHeaders): boolean =>
   headers['transfer-encoding'] === undefined && (headers['content-length'] ?? '0') === '0';
@@ -75,7 +79,8 @@ export function acceptJsonOnly(adapter: FastifyAdapter, { readBody, bodyBytesMax
       request.body = reading.value;
       return undefined;
     };
-    if (!METHODS_WITH_BODY.has(method) || (type === undefined && isEmpty(headers))) done();
+    if (!METHODS_WITH_BODY.has(method)) done(isEmpty(headers) ? undefined : unexpectedBody(method));
+    else if (type === undefined && isEmpty(headers)) done();
     else if (!JSON_TYPE.test(type ?? '')) done(request.is404 ? undefined : notJson());
     else {
       const bytesMax = routeBytesMax?.[`${method} ${request.routeOptions.url ?? ''}`] ?? bodyBytesMax;

@@ -53,7 +53,6 @@ const verdict = z.object({
 });
 const validationDefaults = {
   role: 'reader',
-  ignoresQuery: true,
   answer: named('Verdict', verdict),
   idempotent: true,
   waits: true,
@@ -112,7 +111,6 @@ export const VALIDATION = topic('Validation', ['validator'], {
     since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/validate',
-    ignoresQuery: true,
     verb: 'validator.status',
     answer: named('ValidatorStatus', validatorStatus),
   },

@@ -146,7 +146,6 @@ export const MEMBERS = topic('Members', ['member'], {
     since: '0.1.0',
     role: 'anybody',
     http: 'POST /api/v1/control',
-    ignoresQuery: true,
     verb: 'control',
     priority: 'urgent',
     request: named('SignedNote', jsonObject.describe('Specification, 12.2 and 12.4.')),

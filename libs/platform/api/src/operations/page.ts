@@ -82,7 +82,7 @@ const order = z.union(
   'must be one of {"kill":NODE}, {"start":NODE}, {"attack":KIND}, {"calm":true}, {"propose":true}',
 );
 
-const read = { since: '0.1.0', role: 'reader', ignoresQuery: true } as const;
+const read = { since: '0.1.0', role: 'reader' } as const;
 /** Common properties of the operations that are forwarded to a member. The member validates the proposal id. */
 const forwarded = { ...read, request: fields({ proposal_id: text }), errors: [...NOT_KNOWN, 'NO_MEMBER'] } as const;
 

@@ -6,7 +6,7 @@ import { SERVICES, topic } from '../operation';
  * The properties of operations that need no token. Process supervisors call them without a token, and so do callers
  * that only want to read the API documentation.
  */
-const open = { role: 'anybody', ignoresQuery: true } as const;
+const open = { role: 'anybody' } as const;
 
 export const PROCESS = topic('This process', SERVICES, {
   get_liveness: {

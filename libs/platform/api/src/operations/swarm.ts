@@ -259,7 +259,6 @@ export const SWARM = topic('The swarm', ['member'], {
     since: '0.1.0',
     role: 'anybody',
     http: 'POST /api/v1/vote',
-    ignoresQuery: true,
     verb: 'vote',
     document: named('Vote', vote),
     answer: named('Relayed', z.object({ status: z.literal('relayed'), voter: text, view: whole, sequence: whole })),

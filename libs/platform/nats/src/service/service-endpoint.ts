@@ -1,7 +1,7 @@
 import { ApiError, errorReply } from '@concordat/api/api-error';
 import { InvariantError, sumOf, unlessThrown } from '@concordat/protocol';
 import { type MessageHandler } from '@nestjs/microservices';
-import { type MsgHdrs, type ServiceMsg } from 'nats';
+import { Match, type MsgHdrs, type ServiceMsg } from 'nats';
 import { firstValueFrom, isObservable } from 'rxjs';
 import { headersOf } from '../bus/nats-bus';
 import { toError } from '../deadline';
@@ -70,7 +70,11 @@ const MEMBER_IN_FLIGHT_MAX = 2_048;
 /** The NATS client decodes headers on their first use, and throws if they are malformed. They then count as absent. */
 const headersIn = (message: ServiceMsg): MsgHdrs | undefined => unlessThrown(() => message.headers);
 
-const headerOf = (headers: MsgHdrs | undefined, name: string): string | undefined => headers?.get(name) || undefined;
+/** Reads a header as HTTP does: the case of its name is ignored, and repeated values are joined. */
+function headerOf(headers: MsgHdrs | undefined, name: string): string | undefined {
+  const values = headers?.values(name, Match.IgnoreCase) ?? [];
+  return values.length === 0 ? undefined : values.join(', ');
+}
 
 const headerBytes = (headers: MsgHdrs | undefined): number =>
   sumOf(Array.from(headers ?? [], ([name, values]) => name.length + values.join().length));

@@ -5,6 +5,7 @@ import { Ctx, MessagePattern, Payload } from '@nestjs/microservices';
 import { whileAuthorized } from '../access/access-watch';
 import { httpSource, natsSource } from '../access/call-source';
 import { callerOf } from '../access/caller-check';
+import { headerCheck } from './check-headers';
 import { type Call, type HttpReply, type HttpRequest } from './handlers';
 import { httpReader, natsReader } from './read-request';
 
@@ -35,12 +36,14 @@ export const routed = (http: string): string => http.replaceAll(/\{(\w+)\}/g, ':
 function routeMethod(http: string, operation: NamedOperation): Method {
   const [method, path] = routed(http).split(' ');
   const read = httpReader(operation);
+  const checkHeaders = headerCheck(operation);
   return {
     decorators: [(method === 'GET' ? Get : Post)(path), HttpCode(operation.statuses?.[0] ?? 200)],
     parameters: [Req(), Res({ passthrough: true })],
     value(request: HttpRequest, reply: HttpReply) {
       const { request: input, document } = read(request);
       const header: Call['header'] = (name) => request.headers[name.toLowerCase()];
+      checkHeaders(header);
       const caller = callerOf(request);
       const call: Call = { document, header, source: httpSource(request), caller, http: { request, reply } };
       const handle = (): unknown => this.handlers[operation.name]?.(input, call);
@@ -62,6 +65,7 @@ const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since'>[]): 
 
 function endpointMethod(endpoint: string, first: NamedOperation, sharing: readonly NamedOperation[]): Method {
   const read = natsReader(first, ...sharing.slice(1));
+  const headerChecks = new Map(sharing.map((each) => [each, headerCheck(each)]));
   const extras = {
     raw: first.raw !== undefined,
     isWrite: sharing.some(({ http, role }) => http?.startsWith('POST') === true && role !== 'reader'),
@@ -75,6 +79,7 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
       const header: Call['header'] = (name) => context.header(name);
       const { request, document } = read(payload, header, context.payload);
       const operation = sharing.length === 1 ? first : selectOperation(sharing, request);
+      headerChecks.get(operation ?? first)?.(header);
       const source = natsSource(context.inbox, context.member);
       const sharedSubject = context.subject.endsWith(`.api.${endpoint}`) ? context.subject : undefined;
       return operation && this.handlers[operation.name]?.(request, { document, header, source, sharedSubject });

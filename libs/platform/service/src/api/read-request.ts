@@ -38,9 +38,8 @@ export function withTexts({ verbatim }: Operation, input: unknown, written: Uint
   return kept;
 }
 
-function parsedTexts(schema: z.ZodObject, texts: Readonly<Record<string, unknown>>, ignoresUnknown = false): object {
-  const given = Object.entries(texts).filter(([name]) => !ignoresUnknown || Object.hasOwn(schema.shape, name));
-  const values = given.map(([name, text]) => [name, fromText(schema.shape[name], text)]);
+function parsedTexts(schema: z.ZodObject, texts: Readonly<Record<string, unknown>>): object {
+  const values = Object.entries(texts).map(([name, text]) => [name, fromText(schema.shape[name], text)]);
   return parsed(schema, Object.fromEntries(values));
 }
 
@@ -55,7 +54,7 @@ export function httpReader(operation: Operation): (request: HttpRequest) => Read
     const inUrl =
       hasOnlyBody && isEmpty(query)
         ? undefined
-        : { ...parsedTexts(parts.query, query, operation.ignoresQuery), ...parsedTexts(parts.path, params) };
+        : { ...parsedTexts(parts.query, query), ...parsedTexts(parts.path, params) };
     const inBody = parts.body && parsed(parts.body, withTexts(operation, body, rawBody));
     return { request: inUrl === undefined ? (inBody ?? {}) : { ...inUrl, ...inBody }, document: body };
   };

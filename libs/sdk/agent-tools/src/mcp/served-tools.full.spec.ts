@@ -127,6 +127,7 @@ describe('MCP server tools', () => {
     ['ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: '{"a":' }, 'arguments'],
     ['state_put', { key: 'k', value: null, idempotency_key: 'k' }, 'value'],
     ['state_put', { key: 'k', idempotency_key: 'k' }, 'value'],
+    ['state_put', { key: 'k', value: { id: 2 ** 60 }, idempotency_key: 'k' }, 'value.id'],
     ['state_put', { key: 'k', value: 'v', idempotency_key: 'k', if_revision: 'latest' }, 'if_revision'],
     ['state_put', { key: 'k', value: 'v', idempotency_key: 'k', if_revison: 1 }, 'if_revison'],
     ['decide', { idempotency_key: 'k' }, 'value'],

@@ -9,6 +9,13 @@ import { Markers } from './markers';
 import { idempotencyKey, type Tool, tool, ToolError } from './tool';
 import { exactJsonIn } from './tool-input';
 
+/** Converts a value that a host has parsed back to text. A number that parsing may have rounded is an error. */
+function asText(raw: unknown): unknown {
+  if (raw === undefined || raw === null || typeof raw === 'string') return raw;
+  valueText(raw);
+  return JSON.stringify(raw);
+}
+
 const CLAIM_MS = 10 * 60 * 1000;
 /**
  * The maximum duration of a claim. The marker that makes the `claim` call idempotent must outlive the claim, so this is
@@ -141,8 +148,8 @@ const keyTools = (markersOf: MarkersOf): Tool[] => [
       'Writes a text value to a key in the state that all agents share, and returns the new revision. All agents can read the value: do not store secrets.',
     input: z.strictObject({
       key: stateKey,
-      // Some hosts parse a string that looks like JSON before they send it, so convert such values back to text.
-      value: z.preprocess((raw) => (raw === null || typeof raw === 'string' ? raw : JSON.stringify(raw)), z.string()),
+      // Some hosts parse a string that looks like JSON before they send it.
+      value: z.preprocess(asText, z.string()),
       idempotency_key: idempotencyKey('plan-draft-3'),
       if_revision: z
         .int()
