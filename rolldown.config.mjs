@@ -271,6 +271,7 @@ const BESIDE_TEST_KIT = {
   '@concordat/client': './index.cjs',
   '@concordat/client/package': './index.cjs',
   './state-error-class': './index.cjs',
+  '../state/state-error-class': './index.cjs',
   './schemas': './testing-schemas.cjs',
 };
 

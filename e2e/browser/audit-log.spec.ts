@@ -31,7 +31,8 @@ describe('the audit log on the live page', () => {
   async function pay(request: TicketRequest, reason?: string): Promise<void> {
     const ticket = await agent.tickets.request(request);
     if (reason !== undefined) await operator.tickets.vote(ticket, true, { reason });
-    await operator.tickets.start(ticket.id, { ...request, store: 'bank' });
+    const { kind, resource, arguments: args, salt } = request;
+    await operator.tickets.start(ticket.id, { kind, resource, arguments: args, salt, store: 'bank' });
     await operator.tickets.finish(ticket.id, { outcome: 'done' });
   }
 

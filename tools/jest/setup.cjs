@@ -7,14 +7,3 @@ jest.doMock('fast-check', () => {
   fastCheck.configureGlobal({ seed: Number(process.env.CONCORDAT_SEED || 1) });
   return fastCheck;
 });
-
-// Our own code must pass the client only options that it knows. A test that expects the warning mocks `emitWarning`.
-const unknownOptions = [];
-const { emitWarning } = process;
-process.emitWarning = (warning, ...rest) => {
-  if (String(warning).includes('ignores the unknown option')) unknownOptions.push(new Error(warning));
-  else emitWarning(warning, ...rest);
-};
-globalThis.afterAll(() => {
-  if (unknownOptions.length > 0) throw unknownOptions[0];
-});

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type SwarmClient, SwarmError } from '@concordat/client';
-import { disposal, Turns } from '@concordat/client/internal';
+import { checkObject, checkSurplus, disposal, Turns } from '@concordat/client/internal';
 import { MemberKeys, type SwarmIdentity } from '@concordat/consensus-node/parts';
 import { type KeyPair, nativeHash, signatureSuite } from '@concordat/crypto';
 import {
@@ -28,6 +28,14 @@ const SCHEME = 'ed25519';
 const idOf = ({ publicKey }: KeyPair): string => clientId(nativeHash, publicKey);
 
 /** Founds a swarm with the newest protocol. Its id is random, so nothing that a process remembers by swarm is reused. */
+/** Makes a method reject the arguments after its first `count`. */
+const exactly =
+  <Args extends unknown[], Result>(name: string, count: number, method: (...args: Args) => Promise<Result>) =>
+  async (...args: Args): Promise<Result> => {
+    checkSurplus(`testSwarm.${name}`, args.slice(count));
+    return method(...args);
+  };
+
 function found(memberKey: KeyPair, operatorKey: KeyPair): SwarmIdentity {
   const members = [{ nodeId: PARTY, publicKey: memberKey.publicKey }];
   const table = createEpochTable({ members, operators: [operatorKey.publicKey], signatureScheme: SCHEME });
@@ -48,7 +56,8 @@ function found(memberKey: KeyPair, operatorKey: KeyPair): SwarmIdentity {
  * assert(lock.signal.aborted);
  * ```
  */
-export async function testSwarm(): Promise<TestSwarm> {
+export async function testSwarm(...surplus: []): Promise<TestSwarm> {
+  checkSurplus('testSwarm', surplus);
   const suite = signatureSuite(SCHEME);
   const memberKey = suite.generate();
   const operatorKey = suite.generate();
@@ -74,6 +83,7 @@ export async function testSwarm(): Promise<TestSwarm> {
     checkOpen();
     const key = suite.generate();
     if (admission !== undefined) {
+      checkObject('admission', admission);
       const proof = toBase64Url(suite.sign(key.privateKey, admissionBytes(identity.swarmId, PARTY, admission.name)));
       await clientOf(memberKey).clients.admit({ ...admission, party: PARTY, key: toBase64Url(key.publicKey), proof });
     }
@@ -108,20 +118,21 @@ export async function testSwarm(): Promise<TestSwarm> {
     operator,
     genesis: genesisToJson(identity.genesis),
     store: clients.store,
-    connect,
-    async setPolicy(kind, terms) {
+    connect: exactly('connect', 1, connect),
+    setPolicy: exactly('setPolicy', 2, async (kind, terms = {}) => {
+      checkObject('terms', terms);
       const approvers = [{ id: idOf(approverKey), name: 'approver' }];
-      const others = clientIds.filter((id) => terms?.approvers?.some((each) => each.id === id) !== true);
+      const others = clientIds.filter((id) => terms.approvers?.some((each) => each.id === id) !== true);
       const defaults = { name: kind, kinds: [kind], requesters: others, executors: others, approvers, rule: 1 };
       await operator.tickets.setPolicy({ ...defaults, ...terms });
-    },
-    pendingTicket,
-    approve: (ticket) => clientOf(approverKey).tickets.vote(ticket, true),
-    reject: (ticket, reason) => clientOf(approverKey).tickets.vote(ticket, false, { reason }),
+    }),
+    pendingTicket: exactly('pendingTicket', 1, pendingTicket),
+    approve: exactly('approve', 1, (ticket) => clientOf(approverKey).tickets.vote(ticket, true)),
+    reject: exactly('reject', 2, (ticket, reason) => clientOf(approverKey).tickets.vote(ticket, false, { reason })),
     now: clock.now,
-    advance: (ms) => inTurn(() => expiry.advance(ms)),
-    loseLock: (name) => inTurn(() => expiry.loseLock(name)),
-    close,
+    advance: exactly('advance', 1, (ms) => inTurn(() => expiry.advance(ms))),
+    loseLock: exactly('loseLock', 1, (name) => inTurn(() => expiry.loseLock(name))),
+    close: exactly('close', 0, close),
     ...disposal(close),
   };
 }

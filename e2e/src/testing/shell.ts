@@ -42,13 +42,10 @@ export class Shell {
   }
 
   /** Writes `input`, closes standard input, and waits for the command to exit. */
-  async finish(input = ''): Promise<Ended> {
+  finish(input = ''): Promise<Ended> {
     // The command may have exited without reading its input.
     this.child.stdin.on('error', () => undefined).end(input);
-    const ended = await this.ended;
-    if (ended.err.includes('ignores the unknown option'))
-      throw new Error(`the command passed an unknown option to the client:\n${ended.err}`);
-    return ended;
+    return this.ended;
   }
 }
 

@@ -5,7 +5,7 @@ export const APP_CLIENT = [
   {
     name: 'client-ignores-app-option',
     rule: 'A client refuses a misspelt option for the idempotency key.',
-    patches: [patch('client/apps/app-functions', 'checkOptions(`${owner}.call`, options);', 'void 0;')],
+    patches: [patch('client/apps/app-functions', 'checkOptions(`${owner}.call`, options, surplus);', 'void 0;')],
     killers: [test('client/apps/swarm-app', 'are refused before a request is sent if idempotentKey would be ignored')],
   },
   {
@@ -41,7 +41,7 @@ export const APP_CLIENT = [
   {
     name: 'client-alters-app-input',
     rule: 'A client rejects input that JSON would alter.',
-    patches: [patch('client/apps/app-json', 'JSON.stringify(value, rejectLost)', 'JSON.stringify(value)')],
+    patches: [patch('client/json/strict-json', 'JSON.stringify(whole, checked)', 'JSON.stringify(whole)')],
     killers: [test('client/apps/swarm-app', 'rejects invalid input before it sends a request (0)')],
   },
   {

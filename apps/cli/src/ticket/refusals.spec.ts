@@ -6,8 +6,8 @@ it('an operator who settles a ticket while its receipt is valid learns when to r
   const { tickets } = member.client();
   const { tickets: operator } = member.operator;
   await operator.setPolicy({ name: 'pay', kinds: ['pay'], rule: 0, requesters: 'anybody', executors: [tickets.id!] });
-  const action = { kind: 'pay', key: 'k', arguments: {} };
-  const { id } = await tickets.start((await tickets.request(action)).id, { ...action, store: 's' });
+  const action = { kind: 'pay', arguments: {} };
+  const { id } = await tickets.start((await tickets.request({ ...action, key: 'k' })).id, { ...action, store: 's' });
   await tickets.finish(id, { outcome: 'unsure' });
   const error = await operator
     .finish(id, { outcome: 'done' })

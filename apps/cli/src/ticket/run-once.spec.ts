@@ -78,7 +78,8 @@ async function run({ request, disk = 'disk', work, ...parts }: Changes = {}): Pr
 /** Starts a ticket as a process on another machine would. */
 async function startElsewhere(request: TicketRequest = REQUEST): Promise<Ticket> {
   const { id } = await agent.tickets.request(request);
-  return agent.tickets.start(id, { ...request, store: 'elsewhere' });
+  const { kind, resource, arguments: args, salt } = request;
+  return agent.tickets.start(id, { kind, resource, arguments: args, salt, store: 'elsewhere' });
 }
 
 beforeEach(async () => {

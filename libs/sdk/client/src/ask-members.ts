@@ -1,6 +1,10 @@
 import type { ApiEndpoint } from '@concordat/api';
 import type { Bus, BusReply } from '@concordat/nats';
 import { subjectsOf, writeJson } from '@concordat/protocol';
+import { checkOptions, checkSurplus } from './options/check-options';
+import { RefusedRequest } from './refused-request';
+
+export { RefusedRequest };
 
 const ANSWER_TIMEOUT_MS = 2_000;
 
@@ -21,23 +25,6 @@ export interface AskOptions {
  * an error response, and with the bus's error if there is no response.
  */
 export type Ask = (endpoint: ApiEndpoint, question?: object, options?: AskOptions) => Promise<unknown>;
-
-/** An error response from a member or guard. Use `code` to distinguish the cases. */
-export class RefusedRequest extends Error {
-  override readonly name = 'RefusedRequest';
-  constructor(
-    readonly status: number,
-    /** The response's `error.code`, such as `RATE_LIMITED`. Empty if the response has none. */
-    readonly code: string,
-    message: string,
-    /** The server's message, without the endpoint name that `message` starts with. */
-    readonly reason = message,
-    /** The response's `error.details`, unverified. After a `CONFLICT`, it contains the current entry. */
-    readonly details?: unknown,
-  ) {
-    super(message);
-  }
-}
 
 function refusalOf(endpoint: ApiEndpoint, status: number, message: string, body: Uint8Array): RefusedRequest {
   try {
@@ -64,10 +51,13 @@ export function readAnswer(endpoint: ApiEndpoint, { error, bytes }: BusReply, pa
  *
  * Pass {@link parseResponse} as `parse` to keep proposed values as their exact JSON text.
  */
-export const askMembers =
-  (bus: Pick<Bus, 'request'>, swarm: string, parse?: ParseAnswer): Ask =>
-  async (endpoint, question = {}, { node, timeoutMs = ANSWER_TIMEOUT_MS, headers } = {}) => {
+export const askMembers = (bus: Pick<Bus, 'request'>, swarm: string, parse?: ParseAnswer, ...surplus: []): Ask => {
+  checkSurplus('askMembers', surplus);
+  return async (endpoint, question = {}, options = {}, ...more: []) => {
+    checkOptions('a function of askMembers', options, more);
+    const { node, timeoutMs = ANSWER_TIMEOUT_MS, headers } = options;
     const payload = utf8.encode(writeJson(question));
-    const options = { timeoutMs, ...(headers === undefined ? {} : { headers }) };
-    return readAnswer(endpoint, await bus.request(subjectsOf(swarm).api(endpoint, node), payload, options), parse);
+    const limits = { timeoutMs, ...(headers === undefined ? {} : { headers }) };
+    return readAnswer(endpoint, await bus.request(subjectsOf(swarm).api(endpoint, node), payload, limits), parse);
   };
+};

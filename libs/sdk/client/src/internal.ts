@@ -97,6 +97,7 @@ export {
 export { MOVE_STATE, writableStore } from './approvals/default-files';
 export { unlessAborted } from './swarm/waiting';
 export type { AskingOptions, ClientEndpoint, LinkRuntime, SwarmLink } from './swarm/links/link';
+export { checkObject, checkSurplus } from './options/check-options';
 export { disposal } from './swarm/disposal';
 export { KEY_TAKEN } from './tickets/ticket-store';
 export { noOrchestrator } from './protection/security-status';

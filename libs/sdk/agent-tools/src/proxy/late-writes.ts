@@ -49,10 +49,11 @@ export class LateWrites {
   constructor(private readonly options: LateWriteOptions) {}
 
   /** Reports an outcome. The host has the result, so no retry of the call will do that. */
-  report(ticket: number, outcome: StoredOutcome): void {
+  report(ticket: number, { outcome, cost, result, reason }: StoredOutcome): void {
     const { timeoutMs, log } = this.options;
-    log(`ticket ${ticket} is ${outcome.outcome}, but the swarm has not recorded that yet`);
-    this.start(`report the outcome of ticket ${ticket}`, (tickets) => tickets.finish(ticket, outcome, { timeoutMs }));
+    const end = { outcome, cost, result, reason };
+    log(`ticket ${ticket} is ${outcome}, but the swarm has not recorded that yet`);
+    this.start(`report the outcome of ticket ${ticket}`, (tickets) => tickets.finish(ticket, end, { timeoutMs }));
   }
 
   /** Withdraws the key's ticket after `graceMs`, unless a call claims it or it starts. */

@@ -89,9 +89,11 @@ export class ToolExecutor implements Executor<Reply | null> {
       throw new EffectError('no_effect', `the proxy cannot write to its store (${code})`);
     });
     if (call.signal.aborted) throw new EffectError('no_effect', 'the call was cancelled before it reached the tool');
+    const { kind, resource, arguments: args, salt } = request;
+    const start = { kind, resource, arguments: args, salt, store: this.store.id };
     this.toolRun = createRun({
       ticket,
-      confirm: () => tickets.start(ticket.id, { ...request, store: this.store.id }, { timeoutMs }).then(markRun),
+      confirm: () => tickets.start(ticket.id, start, { timeoutMs }).then(markRun),
       onFailure: (failure) => serverCheck.noteFailure(wanted.tool, failure),
     });
     const reply = await this.toolRun.run(call, wanted);

@@ -2,7 +2,7 @@ import { supports } from '@concordat/protocol';
 import { callerIdOf } from '@concordat/shared-state';
 import { listShared } from '../actions/shared-reads';
 import { hasRun, isUnfinished, isUnstarted, isUnused } from '../actions/ticket-states';
-import { checkOptions } from '../options/check-options';
+import { checkOptions, checkSurplus } from '../options/check-options';
 import { completed, itemsOr } from '../tickets/lazy-results';
 import { resultJson } from '../tickets/result-json';
 import { withApprovalSwarm } from './approval-swarm';
@@ -13,6 +13,6 @@ import { notifyOnce } from './recent-calls';
 export const ADAPTER_INTERNALS = {
   ...{ callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused },
   ...{ listShared, supports },
-  ...{ callingPath, checkOptions, notifyOnce, withApprovalSwarm },
+  ...{ callingPath, checkOptions, checkSurplus, notifyOnce, withApprovalSwarm },
   ...{ completed, itemsOr, resultJson },
 };

@@ -41,9 +41,9 @@ export function appFunctions<Module extends AppModule>(
   checkedRequest({ op: 'get_app', app });
   const invoker =
     (op: Op): Invoke =>
-    async (name, input, options = {}) => {
-      if (op === 'call_app') checkOptions(`${owner}.call`, options);
-      else checkOptions(`${owner}.query`, options as CallOptions);
+    async (name, input, options = {}, ...surplus: []) => {
+      if (op === 'call_app') checkOptions(`${owner}.call`, options, surplus);
+      else checkOptions(`${owner}.query`, options as CallOptions, surplus);
       const { idempotencyKey, ...limits } = options;
       const request = { op, app, function: name, input: inputText(input), idempotency_key: idempotencyKey };
       return JSON.parse((await execute(request, limits)).output) as unknown;

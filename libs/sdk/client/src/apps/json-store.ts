@@ -1,10 +1,11 @@
 import { fail, failureMessage, type SandboxStore, StoreRefusal } from '@concordat/shared-state';
+import { checkSurplus } from '../options/check-options';
 import { StateError } from '../state/state-error';
-import { strictJson } from './app-json';
+import { appJson } from './app-json';
 import type { AppStore } from './types';
 
 export const jsonOf = (value: unknown): string =>
-  strictJson(value, (message) => new StoreRefusal(fail('APP_ERROR', 'app_not_json', { message })));
+  appJson(value, (message) => new StoreRefusal(fail('APP_ERROR', 'app_not_json', { message })));
 
 function checkedText(text: unknown, name = 'the key'): string {
   if (typeof text !== 'string') throw new TypeError(`${name} must be a string`);
@@ -31,7 +32,8 @@ function errorOf(cause: unknown): StateError {
 
 /** Returns the store that a function sees. Its refusals are also added to `refusals`, because it may catch them. */
 function storeOf<Value>(texts: SandboxStore, refusals: StoreRefusal[]): AppStore<Value> {
-  function recorded<T>(operation: () => T): T {
+  function recorded<T>(surplus: readonly unknown[], operation: () => T): T {
+    checkSurplus('store', surplus);
     try {
       return operation();
     } catch (thrown) {
@@ -40,14 +42,14 @@ function storeOf<Value>(texts: SandboxStore, refusals: StoreRefusal[]): AppStore
     }
   }
   return {
-    get(key) {
-      const json = recorded(() => texts.get(checkedText(key)));
+    get(key, ...surplus: []) {
+      const json = recorded(surplus, () => texts.get(checkedText(key)));
       return json === undefined ? undefined : (JSON.parse(json) as Value);
     },
-    put: (key, value) => recorded(() => texts.put(checkedText(key), jsonOf(value))),
-    delete: (key) => recorded(() => texts.delete(checkedText(key))),
-    list(prefix, options) {
-      const entries = recorded(() => listed(texts, prefix, options));
+    put: (key, value, ...surplus: []) => recorded(surplus, () => texts.put(checkedText(key), jsonOf(value))),
+    delete: (key, ...surplus: []) => recorded(surplus, () => texts.delete(checkedText(key))),
+    list(prefix, options, ...surplus: []) {
+      const entries = recorded(surplus, () => listed(texts, prefix, options));
       return entries.map(([key, json]) => ({ key, value: JSON.parse(json) as Value }));
     },
   };

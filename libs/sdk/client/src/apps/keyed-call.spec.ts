@@ -62,7 +62,7 @@ describe('a signed call with an idempotency key', () => {
 
   it('is rejected if the option is misspelled', async () => {
     const options = { timeoutMs: 5000, idempotency_key: 'k' };
-    await expect(settled(app.call('add', {}, options))).rejects.toThrow('pass `idempotencyKey`');
+    await expect(settled(app.call('add', {}, options))).rejects.toThrow(/^idempotency_key: .*idempotencyKey/);
   });
 
   it('names the required protocol in an older swarm', async () => {

@@ -1,6 +1,7 @@
 import { compareKey } from '@concordat/page-tree';
 import { utf8Bytes, utf8Length } from '@concordat/protocol';
 import { APP_BOUNDS, CallStore, type CommittedData, fail, StoreRefusal } from '@concordat/shared-state';
+import { checkOptions } from '../options/check-options';
 import { inputText } from './app-json';
 import { jsonOf, withJsonStore } from './json-store';
 import type { AppOutput, AppStore, CallContext, QueryContext } from './types';
@@ -26,20 +27,23 @@ export class MemoryAppStore<Value = unknown> implements AppStore<Value> {
 
   // These four are properties, so that a function can destructure its store as in the sandbox.
   /** Returns the key's value, or undefined if the key does not exist. */
-  readonly get: AppStore<Value>['get'] = (key) => this.run(false, (store) => store.get(key));
+  readonly get: AppStore<Value>['get'] = (...args) => this.run(false, (store) => store.get(...args));
   /** Writes a key. */
-  readonly put: AppStore<Value>['put'] = (key, value) => this.run(true, (store) => store.put(key, value));
+  readonly put: AppStore<Value>['put'] = (...args) => this.run(true, (store) => store.put(...args));
   /** Deletes a key, and returns true if it existed. */
-  readonly delete: AppStore<Value>['delete'] = (key) => this.run(true, (store) => store.delete(key));
+  readonly delete: AppStore<Value>['delete'] = (...args) => this.run(true, (store) => store.delete(...args));
   /** Returns the entries with a prefix, sorted by their UTF-8 bytes. */
-  readonly list: AppStore<Value>['list'] = (prefix, options) => this.run(false, (store) => store.list(prefix, options));
+  readonly list: AppStore<Value>['list'] = (...args) => this.run(false, (store) => store.list(...args));
 
   /** Runs a call, and keeps its writes only if it succeeds. By default, `caller` is null and `time` is 0. */
   call<Input, Result>(
     call: (input: Input, context: CallContext<Value>) => Result,
     input?: Input,
-    { caller = null, time = 0 }: Partial<Omit<CallContext, 'store'>> = {},
+    context: Partial<Omit<CallContext, 'store'>> = {},
+    ...surplus: []
   ): AppOutput<Result> {
+    checkOptions('MemoryAppStore.call', context, surplus);
+    const { caller = null, time = 0 } = context;
     const copy = JSON.parse(inputText(input)) as Input;
     return this.run(true, (store) => outputOf(call(copy, { store, caller, time }))) as AppOutput<Result>;
   }
@@ -48,8 +52,11 @@ export class MemoryAppStore<Value = unknown> implements AppStore<Value> {
   query<Input, Result>(
     query: (input: Input, context: QueryContext<Value>) => Result,
     input?: Input,
-    { caller = null }: Partial<Omit<QueryContext, 'store'>> = {},
+    context: Partial<Omit<QueryContext, 'store'>> = {},
+    ...surplus: []
   ): AppOutput<Result> {
+    checkOptions('MemoryAppStore.query', context, surplus);
+    const { caller = null } = context;
     const copy = JSON.parse(inputText(input)) as Input;
     return this.run(false, (store) => outputOf(query(copy, { store, caller }))) as AppOutput<Result>;
   }

@@ -113,11 +113,7 @@ describe('the options of applications', () => {
     expect(link.asked).toEqual([]);
   });
 
-  it('may have other fields as in 0.4.0, or be the index that `map` passes, but not a bare key', async () => {
-    const warn = jest.spyOn(process, 'emitWarning').mockImplementationOnce(() => undefined);
-    const shared = { requestId: 9, timeoutMs: 1000 };
-    expect(await settled(Promise.all([app.call('add', {}, shared), app.call('add', {}, 1 as never)]))).toEqual([1, 2]);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('"requestId"'), 'ConcordatWarning']]);
+  it('may not be a bare key', async () => {
     await expect(app.call('add', {}, 'key' as never)).rejects.toThrow('options: must be an object');
   });
 });

@@ -41,8 +41,8 @@ export function createApp<Module extends AppModule>(
         ? orderOnApps(parts, request, options)
         : callWithKey(parts, request, options),
     ),
-    watch(prefix = '', options = {}) {
-      checkOptions('app.watch', options);
+    watch(prefix = '', options = {}, ...surplus: []) {
+      checkOptions('app.watch', options, surplus);
       const { after, exact, timeoutMs, signal } = options;
       checkedRequest(exact === true ? { op: 'get', key: prefix } : { op: 'list', prefix });
       return converted(state.watch(appPrefix(app) + prefix, { after, exact, timeoutMs, signal }), options);

@@ -43,8 +43,8 @@ export class SwarmApps {
   constructor(private readonly parts: RequestParts) {}
 
   /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
-  async deploy(name: string, code: string, options: DeployOptions): Promise<AppSummary> {
-    checkOptions('apps.deploy', options);
+  async deploy(name: string, code: string, options: DeployOptions, ...surplus: []): Promise<AppSummary> {
+    checkOptions('apps.deploy', options, surplus);
     // If a JavaScript program omits the options, the error names the missing `callers`.
     const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
     if (typeof code === 'string' && utf8Length(code) > APP_BOUNDS.codeBytes)
@@ -60,21 +60,21 @@ export class SwarmApps {
    * Deploys the previous code again, in its version of the sandbox. The terms and the data stay. Rejects with `CONFLICT`
    * if there is no previous code, as after a rollback. Requires protocol 5.
    */
-  async rollback(name: string, options: CallOptions = {}): Promise<AppSummary> {
-    checkOptions('apps.rollback', options);
+  async rollback(name: string, options: CallOptions = {}, ...surplus: []): Promise<AppSummary> {
+    checkOptions('apps.rollback', options, surplus);
     const { version, sha256 } = await this.get(name, { ...options, previous: true });
     return (await orderOnApps(this.parts, { op: 'rollback_app', app: name, version, sha256 }, options)).app;
   }
 
   /** Makes calls fail with `HALTED`. One operator suffices if the terms have `lonePause`. Requires protocol 5. */
-  async pause(name: string, options: CallOptions = {}): Promise<AppSummary> {
-    checkOptions('apps.pause', options);
+  async pause(name: string, options: CallOptions = {}, ...surplus: []): Promise<AppSummary> {
+    checkOptions('apps.pause', options, surplus);
     return (await orderOnApps(this.parts, { op: 'pause_app', app: name }, options, APP_REPAIRS)).app;
   }
 
   /** Ends a pause. Requires protocol 5. */
-  async resume(name: string, options: CallOptions = {}): Promise<AppSummary> {
-    checkOptions('apps.resume', options);
+  async resume(name: string, options: CallOptions = {}, ...surplus: []): Promise<AppSummary> {
+    checkOptions('apps.resume', options, surplus);
     return (await orderOnApps(this.parts, { op: 'resume_app', app: name }, options, APP_REPAIRS)).app;
   }
 
@@ -87,8 +87,8 @@ export class SwarmApps {
    * Removes an application, and deletes its data in steps of 1,000 keys. `timeoutMs` applies to each step. If a later
    * step fails, the application stays removed, and the swarm's next writes delete the rest.
    */
-  async remove(name: string, options: CallOptions = {}): Promise<void> {
-    checkOptions('apps.remove', options);
+  async remove(name: string, options: CallOptions = {}, ...surplus: []): Promise<void> {
+    checkOptions('apps.remove', options, surplus);
     let { more } = await orderOnApps(this.parts, { op: 'remove_app', app: name }, options);
     while (more) {
       // Every write continues the deletion, and this write has no other effect.
@@ -98,8 +98,8 @@ export class SwarmApps {
   }
 
   /** Lists the applications, sorted by name. */
-  async list(options: CallOptions = {}): Promise<readonly AppSummary[]> {
-    checkOptions('apps.list', options);
+  async list(options: CallOptions = {}, ...surplus: []): Promise<readonly AppSummary[]> {
+    checkOptions('apps.list', options, surplus);
     return (await orderOnApps(this.parts, { op: 'list_apps' }, options)).apps;
   }
 
@@ -107,8 +107,12 @@ export class SwarmApps {
    * Reads an application with its code and permissions. Rejects with `UNKNOWN_APP` if it is not deployed. With `previous`,
    * the version, code and functions are those to which a rollback returns.
    */
-  async get(name: string, options: CallOptions & { readonly previous?: true } = {}): Promise<AppDetails> {
-    checkOptions('apps.get', options);
+  async get(
+    name: string,
+    options: CallOptions & { readonly previous?: true } = {},
+    ...surplus: []
+  ): Promise<AppDetails> {
+    checkOptions('apps.get', options, surplus);
     const { previous, ...limits } = options;
     const feature = previous === undefined ? APPLICATIONS : APP_REPAIRS;
     return (await orderOnApps(this.parts, { op: 'get_app', app: name, previous }, limits, feature)).app;

@@ -7,6 +7,7 @@ import {
   type Voter,
 } from '@concordat/ballots';
 import type { Digest, Genesis } from '@concordat/protocol';
+import { checkOptions } from '../options/check-options';
 import { BALLOT_PAPER_FORMAT, BALLOT_FIELDS, verifyBallotFields, parseBallotFields } from './ballot-paper';
 import { provenEpochs, type AcrossEpochs } from '../epochs/epoch-chain';
 import { Fields } from '../json/json-fields';
@@ -38,8 +39,10 @@ export const verifyBallotPaper = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): OpenedPaper | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): OpenedPaper | DecisionRefusal => {
+  checkOptions('verifyBallotPaper', across, surplus);
+  return verdictOf(() => {
     if (isOpenBallot(paper)) {
       const { id, question, ballot } = readOpenPaper(paper, genesis, primitives);
       return { holds: true, ballot: id, question, digest: ballot };
@@ -51,6 +54,7 @@ export const verifyBallotPaper = (
     const { question, terms } = verifyBallotFields(read, epochs, genesis, primitives);
     return { holds: true, ballot: read.id, question, digest: terms.ballot, terms };
   });
+};
 
 /** The index of a choice, with an optional reason. Only public (non-secret) ballots allow a reason. */
 export type VoteDraft = Pick<OpenVote, 'choice'> & Partial<OpenVote>;

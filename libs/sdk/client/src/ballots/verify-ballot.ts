@@ -8,6 +8,7 @@ import {
   type TallyKey,
 } from '@concordat/ballots';
 import { type Committee, type Epochs, type Genesis } from '@concordat/protocol';
+import { checkOptions } from '../options/check-options';
 import { readBallotRecord, type ReadBallot } from './ballot-format';
 import { accepted, verifyBallotFields } from './ballot-paper';
 import { openSums, secretSums, type BallotSums } from './ballot-result';
@@ -125,13 +126,16 @@ export const verifyBallot = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): BallotProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): BallotProof | DecisionRefusal => {
+  checkOptions('verifyBallot', across, surplus);
+  return verdictOf(() => {
     const epochs = provenEpochs(genesis, primitives, across);
     return isOpenBallot(record)
       ? openProof(readOpenRecord(record, genesis, primitives), genesis, epochs, primitives)
       : secretProof(readBallotRecord(record), genesis, epochs, primitives);
   });
+};
 
 /** Parses the JSON text of a ballot record, and verifies it with {@link verifyBallot}. */
 export const verifyBallotText = (
@@ -139,4 +143,8 @@ export const verifyBallotText = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): BallotProof | DecisionRefusal => verdictOfText(text, (value) => verifyBallot(value, genesis, primitives, across));
+  ...surplus: []
+): BallotProof | DecisionRefusal => {
+  checkOptions('verifyBallotText', across, surplus);
+  return verdictOfText(text, (value) => verifyBallot(value, genesis, primitives, across));
+};

@@ -12,7 +12,7 @@ import {
   signApproval,
   signWithdrawal,
 } from '@concordat/shared-state';
-import { checkOptions } from '../options/check-options';
+import { checkOptions, checkSurplus } from '../options/check-options';
 import { callLimitsOf, callOptionsOf, order } from '../state/channel';
 import { type CallLimits, leftMs } from '../state/members';
 import { checkProtocol } from '../state/protocol-check';
@@ -73,8 +73,8 @@ export class SwarmChanges {
   constructor(private readonly parts: TicketParts) {}
 
   /** Lists the operators and all pending changes. */
-  async list(options: CallOptions = {}): Promise<ChangeList> {
-    checkOptions('changes.list', options);
+  async list(options: CallOptions = {}, ...surplus: []): Promise<ChangeList> {
+    checkOptions('changes.list', options, surplus);
     await this.checkProtocol(options);
     const changes: PendingChange[] = [];
     for (;;) {
@@ -88,12 +88,13 @@ export class SwarmChanges {
   async get(
     id: string,
     options: CallOptions = {},
+    ...surplus: []
   ): Promise<{
     readonly revision: number;
     readonly pending: PendingChange | null;
     readonly applied: AppliedChange | null;
   }> {
-    checkOptions('changes.get', options);
+    checkOptions('changes.get', options, surplus);
     await this.checkProtocol(options);
     return order(this.parts.channel, { op: 'get_change', id }, options);
   }
@@ -102,8 +103,8 @@ export class SwarmChanges {
    * Approves a change with the client's key, which must belong to an operator or a member. Rejects with WOULD_LOSE_QUORUM if
    * too few members could vote after the change, unless `force` is set.
    */
-  async approve(change: OperatorChange, options: ApprovalOptions = {}): Promise<ApprovalOutcome> {
-    checkOptions('changes.approve', options);
+  async approve(change: OperatorChange, options: ApprovalOptions = {}, ...surplus: []): Promise<ApprovalOutcome> {
+    checkOptions('changes.approve', options, surplus);
     const { trust } = this;
     const limits = callOptionsOf(options);
     const draft = await this.prepare(change, { ...limits, lifeMs: options.lifeMs });
@@ -116,13 +117,18 @@ export class SwarmChanges {
    * @example
    * const change = await swarm.changes.of(({ tickets }) => tickets.resume('all'));
    */
-  of(call: StateCall): Promise<OperatorChange> {
+  of(call: StateCall, ...surplus: []): Promise<OperatorChange> {
+    checkSurplus('changes.of', surplus);
     return captureWrite(this.parts, call);
   }
 
   /** Returns what a key that stays offline must sign to approve a change. */
-  async prepare(change: OperatorChange, options: Omit<ApprovalOptions, 'force'> = {}): Promise<ChangeDraft> {
-    checkOptions('changes.prepare', options);
+  async prepare(
+    change: OperatorChange,
+    options: Omit<ApprovalOptions, 'force'> = {},
+    ...surplus: []
+  ): Promise<ChangeDraft> {
+    checkOptions('changes.prepare', options, surplus);
     const { lifeMs = APPROVAL_LIFE_MS } = options;
     if (!Number.isSafeInteger(lifeMs) || lifeMs < 1 || lifeMs > LIFE_MS_MAX)
       throw invalid('lifeMs', `must be an integer from 1 to ${LIFE_MS_MAX}`);
@@ -133,8 +139,8 @@ export class SwarmChanges {
   }
 
   /** Submits an approval that any operator or member has signed, and checks it like `approve`. Repeating is safe. */
-  async submit(approval: ChangeApproval, options: ForceOptions = {}): Promise<ApprovalOutcome> {
-    checkOptions('changes.submit', options);
+  async submit(approval: ChangeApproval, options: ForceOptions = {}, ...surplus: []): Promise<ApprovalOutcome> {
+    checkOptions('changes.submit', options, surplus);
     await this.checkProtocol(options);
     const { change } = checkedRequest({ ...approval, op: 'approve_change' }) as ChangeApproval;
     const limits = callLimitsOf(options);
@@ -147,8 +153,8 @@ export class SwarmChanges {
    * Cancels all approvals of a change that the client's key has signed, also those that were never submitted. Resolves with
    * true if one of them was counted.
    */
-  async withdraw(id: string, options: CallOptions = {}): Promise<boolean> {
-    checkOptions('changes.withdraw', options);
+  async withdraw(id: string, options: CallOptions = {}, ...surplus: []): Promise<boolean> {
+    checkOptions('changes.withdraw', options, surplus);
     const { trust } = this;
     const limits = callOptionsOf(options);
     const { revision } = await this.get(id, limits);
@@ -156,15 +162,15 @@ export class SwarmChanges {
   }
 
   /** Submits a withdrawal that any operator or member has signed. Resolves like `withdraw`. */
-  async submitWithdrawal(withdrawal: ChangeWithdrawal, options: CallOptions = {}): Promise<boolean> {
-    checkOptions('changes.submitWithdrawal', options);
+  async submitWithdrawal(withdrawal: ChangeWithdrawal, options: CallOptions = {}, ...surplus: []): Promise<boolean> {
+    checkOptions('changes.submitWithdrawal', options, surplus);
     await this.checkProtocol(options);
     return (await order(this.parts.channel, { ...withdrawal, op: 'withdraw_change' }, options)).withdrawn;
   }
 
   /** Yields the changes as they are applied. */
-  async *watch(options: Omit<WatchOptions, 'of' | 'exact'> = {}): AsyncGenerator<WatchedChange, void> {
-    checkOptions('changes.watch', options);
+  async *watch(options: Omit<WatchOptions, 'of' | 'exact'> = {}, ...surplus: []): AsyncGenerator<WatchedChange, void> {
+    checkOptions('changes.watch', options, surplus);
     await this.checkProtocol(options);
     const { channel, closed } = this.parts;
     checkRevision('after', options.after);

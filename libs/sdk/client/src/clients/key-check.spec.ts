@@ -75,7 +75,9 @@ describe("a client's new key", () => {
     const advice = `belongs to the client n0/payer: set "client_id": "${ID}" in its key file`;
     await expect(tickets.find('pay', 'invoice-1')).rejects.toThrow(advice);
     await expect(tickets.request({ ...INVOICE, key: 'invoice-2' })).rejects.toThrow(advice);
-    await expect(tickets.start(ticket, { ...INVOICE, store: 'a' })).rejects.toThrow(advice);
+    await expect(
+      tickets.start(ticket, { kind: INVOICE.kind, arguments: INVOICE.arguments, store: 'a' }),
+    ).rejects.toThrow(advice);
     expect([...link.state.tickets.registry.open.values()]).toMatchObject([{ id: ticket, state: 'granted' }]);
   });
 });

@@ -11,7 +11,7 @@ import {
   type SetAccess,
   type SetShare,
 } from '@concordat/shared-state';
-import { checkOptions } from '../options/check-options';
+import { checkObject, checkOptions, checkSurplus } from '../options/check-options';
 import { callOptionsOf, order, type Outcome } from '../state/channel';
 import { checkProtocol, hasFeature, type Requirement } from '../state/protocol-check';
 import { StateError } from '../state/state-error';
@@ -55,14 +55,18 @@ export class SwarmClients {
   }
 
   /** Looks up a client by its id, by the id of any key that it has had, or as `party/name`. A name refers to the client that took it last, even if it is revoked. */
-  async get(client: string, options: CallOptions = {}): Promise<AdmittedClient | null> {
-    checkOptions('clients.get', options);
+  async get(client: string, options: CallOptions = {}, ...surplus: []): Promise<AdmittedClient | null> {
+    checkOptions('clients.get', options, surplus);
     return (await this.getMany([client], callOptionsOf(options)))[0] ?? null;
   }
 
   /** Looks up any number of clients as `get` does. The results are in the order of `clients`. */
-  async getMany(clients: readonly string[], options: CallOptions = {}): Promise<(AdmittedClient | null)[]> {
-    checkOptions('clients.getMany', options);
+  async getMany(
+    clients: readonly string[],
+    options: CallOptions = {},
+    ...surplus: []
+  ): Promise<(AdmittedClient | null)[]> {
+    checkOptions('clients.getMany', options, surplus);
     const found: (AdmittedClient | null)[] = [];
     for (let start = 0; start < clients.length; start += CLIENT_BOUNDS.listed) {
       const page = clients.slice(start, start + CLIENT_BOUNDS.listed);
@@ -75,8 +79,9 @@ export class SwarmClients {
   async list(
     filter: { readonly party?: string | undefined } = {},
     options: CallOptions = {},
+    ...surplus: []
   ): Promise<AdmittedClient[]> {
-    checkOptions('clients.list', options);
+    checkOptions('clients.list', options, surplus);
     checkOptions('the filter of clients.list', filter);
     const { party } = filter;
     const clients: AdmittedClient[] = [];
@@ -90,38 +95,44 @@ export class SwarmClients {
   }
 
   /** Reports the quota of the client with the id `client`, or else the shares of all parties and of the pool. */
-  quotas(
+  async quotas(
     filter: { readonly client?: string | undefined } = {},
     options: CallOptions = {},
+    ...surplus: []
   ): Promise<AccessRules & { readonly quotas: readonly QuotaReport[] }> {
-    checkOptions('clients.quotas', options);
+    checkOptions('clients.quotas', options, surplus);
     checkOptions('the filter of clients.quotas', filter);
     return this.order({ op: 'get_quotas', client: filter.client }, options);
   }
 
   /** Admits a client, or replaces its role, quota and expiry. Requires the key of the party's member. */
-  async admit(admission: Omit<AdmitClient, 'op'>, options: CallOptions = {}): Promise<AdmittedClient> {
-    checkOptions('clients.admit', options);
+  async admit(admission: Omit<AdmitClient, 'op'>, options: CallOptions = {}, ...surplus: []): Promise<AdmittedClient> {
+    checkOptions('clients.admit', options, surplus);
     return (await this.order({ ...admission, op: 'admit_client' }, options)).client;
   }
 
   /** Records an invitation, and resolves with its `invited_at`. Requires the key of the party's member, and protocol 5. */
-  async invite(party: string, person: string, options: CallOptions = {}): Promise<number> {
-    checkOptions('clients.invite', options);
+  async invite(party: string, person: string, options: CallOptions = {}, ...surplus: []): Promise<number> {
+    checkOptions('clients.invite', options, surplus);
     await checkProtocol(this.parts, INVITATIONS, options);
     return (await this.order({ op: 'invite_person', party, person }, options)).invited_at;
   }
 
   /** Ends all open invitations of a person. Resolves with false if `invite` has never named her. Requires the same key. */
-  async withdrawInvitations(party: string, person: string, options: CallOptions = {}): Promise<boolean> {
-    checkOptions('clients.withdrawInvitations', options);
+  async withdrawInvitations(
+    party: string,
+    person: string,
+    options: CallOptions = {},
+    ...surplus: []
+  ): Promise<boolean> {
+    checkOptions('clients.withdrawInvitations', options, surplus);
     await checkProtocol(this.parts, INVITATIONS, options);
     return (await this.order({ op: 'withdraw_invitations', party, person }, options)).was_invited;
   }
 
   /** Revokes a client's key permanently. Requires the key of its party's member, or an operator key. */
-  async revoke(id: string, options: CallOptions = {}): Promise<AdmittedClient> {
-    checkOptions('clients.revoke', options);
+  async revoke(id: string, options: CallOptions = {}, ...surplus: []): Promise<AdmittedClient> {
+    checkOptions('clients.revoke', options, surplus);
     return (await this.order({ op: 'revoke_client', id }, options)).client;
   }
 
@@ -129,7 +140,8 @@ export class SwarmClients {
    * Returns this connection's public key, with its agreement to act for the client with the id `id`. It sends no request,
    * and contains no secret. Requires the genesis.
    */
-  proveKey(id: string): NewClientKey {
+  proveKey(id: string, ...surplus: []): NewClientKey {
+    checkSurplus('clients.proveKey', surplus);
     const trust = this.parts.checks?.trust;
     if (trust === undefined) throw new TypeError('proving a key requires the genesis of the swarm');
     const { signer, genesis, primitives } = trust;
@@ -145,8 +157,13 @@ export class SwarmClients {
    * const payer = await connect({ context: 'payer', privateKey, clientId: id });
    * await operator.clients.replaceKey(id, payer.clients.proveKey(id));
    */
-  async replaceKey(id: string, { key, proof }: NewClientKey, options: CallOptions = {}): Promise<AdmittedClient> {
-    checkOptions('clients.replaceKey', options);
+  async replaceKey(
+    id: string,
+    { key, proof }: NewClientKey,
+    options: CallOptions = {},
+    ...surplus: []
+  ): Promise<AdmittedClient> {
+    checkOptions('clients.replaceKey', options, surplus);
     await checkProtocol(this.parts, REPLACEMENT, options);
     return (await this.order({ op: 'replace_client_key', id, key, proof }, options)).client;
   }
@@ -161,8 +178,9 @@ export class SwarmClients {
   async free(
     id: string,
     options: CallOptions & { readonly after?: string | undefined; readonly deleteShared?: boolean | undefined } = {},
+    ...surplus: []
   ): Promise<Freed> {
-    checkOptions('clients.free', options);
+    checkOptions('clients.free', options, surplus);
     const total = { keys: 0, leases: 0, tickets: 0, kept_keys: 0, kept_tickets: 0 };
     const { deleteShared = false } = options;
     let { after } = options;
@@ -182,8 +200,10 @@ export class SwarmClients {
     party: string,
     limits: Omit<SetShare, 'op' | 'party'>,
     options: CallOptions = {},
+    ...surplus: []
   ): Promise<readonly QuotaReport[]> {
-    checkOptions('clients.setShare', options);
+    checkOptions('clients.setShare', options, surplus);
+    checkObject('limits', limits);
     return (await this.order({ ...limits, op: 'set_share', party }, options)).quotas;
   }
 
@@ -191,8 +211,9 @@ export class SwarmClients {
    * Closes or opens the swarm to keys that no party admitted, or switches the default shares or, from protocol 5 on,
    * ownership by party. Requires an operator key.
    */
-  async setAccess(rules: Omit<SetAccess, 'op'>, options: CallOptions = {}): Promise<AccessRules> {
-    checkOptions('clients.setAccess', options);
+  async setAccess(rules: Omit<SetAccess, 'op'>, options: CallOptions = {}, ...surplus: []): Promise<AccessRules> {
+    checkOptions('clients.setAccess', options, surplus);
+    checkObject('rules', rules);
     if (rules.owners_by_party !== undefined) await checkProtocol(this.parts, OWNERSHIP, options);
     return this.order({ ...rules, op: 'set_access' }, options);
   }

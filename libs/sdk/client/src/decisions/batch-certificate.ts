@@ -19,6 +19,7 @@ import {
   type Millis,
   type View,
 } from '@concordat/protocol';
+import { checkSurplus } from '../options/check-options';
 import { batchHeaderLeaf, batchTree, type PlainBatch } from './batch-tree';
 import { quorumToJson, readChain, signedFieldOf, type DecisionChain } from './decision-format';
 import { Fields, mustDecode } from '../json/json-fields';
@@ -111,8 +112,10 @@ export const verifyBatch = (
   swarmId: Digest,
   epochs: Epochs,
   primitives: VerifierPrimitives,
-): DecidedBatch | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): DecidedBatch | DecisionRefusal => {
+  checkSurplus('verifyBatch', surplus);
+  return verdictOf(() => {
     const signed = signedFieldOf(certificate);
     const chained = signed === 'votes';
     const fields = new Fields(certificate, '', [...KEYS, signed, ...(chained ? ['chain'] : [])], ['log_heads']);
@@ -132,6 +135,7 @@ export const verifyBatch = (
       time === undefined || (fields.has('log_heads') && areHeads(fields, time, committee, primitives.hash));
     return { holds: true, epoch: position.epoch, sequence: position.sequence, view, batch: batchDigest, time, isIdle };
   });
+};
 
 function timeOf(fields: Fields, batchDigest: Digest, hash: Hash): number | undefined {
   const isNull = fields.get('batch') === null;

@@ -10,6 +10,7 @@ import {
   type Hash,
   type MerkleTree,
 } from '@concordat/protocol';
+import { checkSurplus } from '../options/check-options';
 import { batchTree, type PlainBatch, type PlainEnvelope } from './batch-tree';
 import { DECISION_FORMAT, quorumToJson, type DecisionCertificate, type DecisionPosition } from './decision-format';
 
@@ -66,4 +67,7 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
 }
 
 /** Formats a certificate for a file: JSON with two-space indentation and a final line feed. */
-export const decisionText = (certificate: DecisionCertificate): string => `${JSON.stringify(certificate, null, 2)}\n`;
+export const decisionText = (certificate: DecisionCertificate, ...surplus: []): string => {
+  checkSurplus('decisionText', surplus);
+  return `${JSON.stringify(certificate, null, 2)}\n`;
+};

@@ -19,6 +19,7 @@ import {
   readSwarmKey,
   type ReadSwarmKey,
 } from '../epochs/swarm-key-format';
+import { checkOptions } from '../options/check-options';
 import { placedRequest, type PlacedRequest } from './placed-request';
 import { verdictOf, verdictOfText, type DecisionRefusal } from '../verdict';
 import type { VerifierPrimitives } from '../verifier';
@@ -89,13 +90,16 @@ export const verifySwarmKey = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): SwarmKeyProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): SwarmKeyProof | DecisionRefusal => {
+  checkOptions('verifySwarmKey', across, surplus);
+  return verdictOf(() => {
     const key = readSwarmKey(certificate);
     provenKey(key, provenEpochs(genesis, primitives, across), genesis, primitives);
     const claimedBy = key.claims.map(({ nodeId }) => nodeId);
     return { holds: true, swarm: genesis.swarm, epoch: key.epoch, public_key: key.publicKey, claimed_by: claimedBy };
   });
+};
 
 /**
  * Verifies a compact decision certificate offline, given the certificate of the swarm key.
@@ -110,8 +114,10 @@ export const verifyCompactDecision = (
   genesis: Genesis,
   primitives: SwarmPrimitives,
   across: AcrossEpochs = {},
-): CompactProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): CompactProof | DecisionRefusal => {
+  checkOptions('verifyCompactDecision', across, surplus);
+  return verdictOf(() => {
     const { place, keyEpoch, signature } = readCompactDecision(certificate);
     const { request, epochs, swarmId: swarm } = placedRequest(place, genesis, primitives, across);
     const key = readSwarmKey(swarmKey);
@@ -129,6 +135,7 @@ export const verifyCompactDecision = (
       throw new CertificateError('signature: is not a valid signature of the swarm key');
     return { holds: true, ...request, key_epoch: keyEpoch };
   });
+};
 
 /** The content of a valid checkpoint proof: the digest of the stable state after a sequence. */
 export interface StableProof {
@@ -147,8 +154,10 @@ export const verifyCheckpointProof = (
   genesis: Genesis,
   primitives: SwarmPrimitives,
   across: AcrossEpochs = {},
-): StableProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): StableProof | DecisionRefusal => {
+  checkOptions('verifyCheckpointProof', across, surplus);
+  return verdictOf(() => {
     const { hash } = primitives;
     const { sequence, content, signature, ...place } = readCheckpoint(proof);
     const key = readSwarmKey(swarmKey);
@@ -161,6 +170,7 @@ export const verifyCheckpointProof = (
       throw new CertificateError('signature: is not a valid signature of the swarm key');
     return { holds: true, swarm: genesis.swarm, epoch: key.epoch, sequence, state_digest: content.stateDigest };
   });
+};
 
 /** Verifies the JSON text of a compact decision certificate or a checkpoint proof, depending on its `format`. */
 export const verifySwarmSignedText = (
@@ -169,9 +179,12 @@ export const verifySwarmSignedText = (
   genesis: Genesis,
   primitives: SwarmPrimitives,
   across: AcrossEpochs = {},
-): CompactProof | StableProof | DecisionRefusal =>
-  verdictOfText<CompactProof | StableProof>(text, (value) =>
+  ...surplus: []
+): CompactProof | StableProof | DecisionRefusal => {
+  checkOptions('verifySwarmSignedText', across, surplus);
+  return verdictOfText<CompactProof | StableProof>(text, (value) =>
     (value as { readonly format?: unknown } | null)?.format === CHECKPOINT_FORMAT
       ? verifyCheckpointProof(value, swarmKey, genesis, primitives, across)
       : verifyCompactDecision(value, swarmKey, genesis, primitives, across),
   );
+};

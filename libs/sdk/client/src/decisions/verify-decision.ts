@@ -9,6 +9,7 @@ import {
   type QuorumSignatures,
 } from '@concordat/protocol';
 import type { AcrossEpochs } from '../epochs/epoch-chain';
+import { checkOptions } from '../options/check-options';
 import { readDecision, type ReadDecision } from './decision-format';
 import { signersIn } from './named-signatures';
 import { placedRequest, type PlacedRequest } from './placed-request';
@@ -105,8 +106,10 @@ export const verifyDecision = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): DecisionVerdict =>
-  verdictOf(() => {
+  ...surplus: []
+): DecisionVerdict => {
+  checkOptions('verifyDecision', across, surplus);
+  return verdictOf(() => {
     refuseSwarmSigned(certificate);
     const read = readDecision(certificate, MEMBERS_MAX);
     const { request, committee, swarmId } = placedRequest(read, genesis, primitives, across);
@@ -120,6 +123,7 @@ export const verifyDecision = (
       quorum_weight: committee.quorumWeight,
     };
   });
+};
 
 /** Parses the JSON text of a decision certificate, and verifies it with {@link verifyDecision}. */
 export const verifyDecisionText = (
@@ -127,4 +131,8 @@ export const verifyDecisionText = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): DecisionVerdict => verdictOfText<DecisionProof>(text, (value) => verifyDecision(value, genesis, primitives, across));
+  ...surplus: []
+): DecisionVerdict => {
+  checkOptions('verifyDecisionText', across, surplus);
+  return verdictOfText<DecisionProof>(text, (value) => verifyDecision(value, genesis, primitives, across));
+};

@@ -1,6 +1,7 @@
 import type { ApiEndpoint } from '@concordat/api';
 import { httpCall, routeOf, SIGNATURE_HEADER } from '@concordat/api/routes';
 import { approvalsText, type Approval, type Operation } from '@concordat/protocol';
+import { checkSurplus } from '../options/check-options';
 
 /** The name of the API operation for each kind of membership change. */
 export const CHANGE_CALLS = {
@@ -25,7 +26,8 @@ export interface ChangeRequest {
 }
 
 /** Builds the request that submits a membership change with its approvals. */
-export function changeRequest(operation: Operation, approvals: readonly Approval[]): ChangeRequest {
+export function changeRequest(operation: Operation, approvals: readonly Approval[], ...surplus: []): ChangeRequest {
+  checkSurplus('changeRequest', surplus);
   const route = routeOf(CHANGE_CALLS[operation.kind]);
   return {
     path: httpCall(route, {}).path,

@@ -8,6 +8,7 @@ import {
   type EpochTable,
   type Genesis,
 } from '@concordat/protocol';
+import { checkOptions } from '../options/check-options';
 import { EPOCH_CHAIN_FORMAT, epochChainToJson, epochChangeFromJson, type EpochChainJson } from './epoch-chain-format';
 import { type EpochPin, pinnedEpochs } from './epoch-pin';
 import { CertificateError, Fields, mustDecode } from '../json/json-fields';
@@ -125,7 +126,9 @@ export function verifyEpochChain(
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs,
+  ...surplus: []
 ): EpochChainVerdict {
+  checkOptions('verifyEpochChain', across, surplus);
   return verdictOf(() => ({ holds: true, epochs: provenEpochs(genesis, primitives, across) }) as const);
 }
 
@@ -145,12 +148,11 @@ export async function fetchEpochChain(
   ask: AskForChanges,
   genesis: Genesis,
   primitives: VerifierPrimitives,
-  {
-    upTo,
-    trustedTable,
-    maxEpochAge = EPOCH_AGE_MAX,
-  }: Omit<AcrossEpochs, 'chain' | 'epochs' | 'pin'> & { readonly upTo?: number } = {},
+  options: Omit<AcrossEpochs, 'chain' | 'epochs' | 'pin'> & { readonly upTo?: number } = {},
+  ...surplus: []
 ): Promise<EpochChainJson> {
+  checkOptions('fetchEpochChain', options, surplus);
+  const { upTo, trustedTable, maxEpochAge = EPOCH_AGE_MAX } = options;
   const epochs = trustedEpochs(genesis, primitives, trustedTable);
   const from = epochs.newest.epoch;
   const context: ChainContext = { swarm: swarmId(primitives.hash, genesis), primitives, maxEpochAge };

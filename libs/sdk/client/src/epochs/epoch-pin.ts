@@ -1,5 +1,6 @@
 import { type Epoch, Epochs, type Hash } from '@concordat/protocol';
 import { CertificateError } from '../json/json-fields';
+import { checkOptions } from '../options/check-options';
 
 /**
  * The oldest epoch whose signatures are accepted. If members' signing keys were stolen, pin the first epoch that no
@@ -17,6 +18,7 @@ export interface EpochPin {
 
 /** Validates and returns the pin. Throws a TypeError that names the invalid field. */
 export function checkedPin(pin: EpochPin): EpochPin {
+  checkOptions('pin', pin);
   const { epoch, tableHash } = Object(pin) as EpochPin;
   if (!Number.isSafeInteger(epoch) || epoch < 0) throw new TypeError('pin.epoch: must be a non-negative integer');
   if (tableHash !== undefined && !/^[0-9a-f]{64}$/.test(tableHash))

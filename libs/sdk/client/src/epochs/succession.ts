@@ -9,6 +9,7 @@ import {
   type Genesis,
 } from '@concordat/protocol';
 import { checkpointToJson, type CheckpointJson } from '../decisions/checkpoint-format';
+import { checkSurplus } from '../options/check-options';
 import type { EpochChainJson } from './epoch-chain-format';
 import type { VerifierPrimitives } from '../verifier';
 
@@ -92,7 +93,9 @@ export function signSuccession(
   successor: Genesis,
   { hash }: Pick<VerifierPrimitives, 'hash'>,
   operator: KeySigner,
+  ...surplus: []
 ): Succession {
+  checkSurplus('signSuccession', surplus);
   const claim = claimed(checkpoint.sequence, checkpoint.state_digest, swarmId(hash, successor));
   const { key, signature } = signValue('succession', epochs.swarm_id as Digest, claim, operator);
   const state = { epochs, epoch, checkpoint };

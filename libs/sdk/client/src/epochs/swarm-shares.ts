@@ -17,6 +17,7 @@ import {
 } from '@concordat/protocol';
 import { GROUP_IDS, keyContext, keyTranscript, type KeyDealing } from '@concordat/threshold';
 import { contentIn, type CheckpointContentJson } from '../decisions/checkpoint-format';
+import { checkOptions, checkSurplus } from '../options/check-options';
 import { provenEpochs, type AcrossEpochs } from './epoch-chain';
 import { CertificateError, Fields } from '../json/json-fields';
 import { readSwarmKey } from './swarm-key-format';
@@ -101,8 +102,10 @@ export const verifySwarmShares = (
   genesis: Genesis,
   primitives: SwarmPrimitives,
   across: AcrossEpochs = {},
-): SharesProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): SharesProof | DecisionRefusal => {
+  checkOptions('verifySwarmShares', across, surplus);
+  return verdictOf(() => {
     const key = readSwarmKey(swarmKey);
     const committee = provenKey(key, provenEpochs(genesis, primitives, across), genesis, primitives);
     const swarm = swarmId(primitives.hash, genesis);
@@ -120,6 +123,7 @@ export const verifySwarmShares = (
     must(equalBytes(transcript, key.transcript), "the key's transcript does not match these public shares");
     return { holds: true, committee, publicShares };
   });
+};
 
 /** One member's partial signature with the swarm key, and the decision or checkpoint that it signs, as JSON. */
 export type SwarmPart = {
@@ -154,8 +158,10 @@ export const verifySwarmPart = (
   { committee, publicShares }: SharesProof,
   genesis: Genesis,
   primitives: SwarmPrimitives,
-): PartProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): PartProof | DecisionRefusal => {
+  checkSurplus('verifySwarmPart', surplus);
+  return verdictOf(() => {
     const isCheckpoint = (part as { readonly what?: unknown } | null)?.what === 'checkpoint';
     const signed = isCheckpoint ? ['state_digest', 'boundary', 'next_table_hash'] : ['batch_digest'];
     const fields = new Fields(part, '', [...COMMON_FIELDS, ...signed]);
@@ -175,3 +181,4 @@ export const verifySwarmPart = (
     must(holds, `signature: is not a valid partial signature of ${nodeId}`);
     return { holds: true, node_id: nodeId, epoch, sequence, what };
   });
+};

@@ -18,6 +18,7 @@ import {
 } from '@concordat/protocol';
 import { checkpointFromJson } from '../decisions/checkpoint-format';
 import { Fields, mustDecode } from '../json/json-fields';
+import { checkOptions } from '../options/check-options';
 import { must, verdictOf, verdictOfText, type DecisionRefusal } from '../verdict';
 import { certificateVerifier, type VerifierPrimitives } from '../verifier';
 import { provenEpochs, type AcrossEpochs } from './epoch-chain';
@@ -142,8 +143,10 @@ export const verifySuccession = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   bounds: Pick<AcrossEpochs, 'maxEpochAge' | 'pin'> = {},
-): SuccessionProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): SuccessionProof | DecisionRefusal => {
+  checkOptions('verifySuccession', bounds, surplus);
+  return verdictOf(() => {
     const { unsigned, ...content } = examineSuccession(succession, genesis, primitives, bounds);
     const { signed_by: signers, threshold } = content;
     must(
@@ -152,6 +155,7 @@ export const verifySuccession = (
     );
     return { holds: true, ...content };
   });
+};
 
 /** Parses the JSON text of a succession file, and verifies it with {@link verifySuccession}. */
 export const verifySuccessionText = (
@@ -159,5 +163,8 @@ export const verifySuccessionText = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   bounds: Pick<AcrossEpochs, 'maxEpochAge' | 'pin'> = {},
-): SuccessionProof | DecisionRefusal =>
-  verdictOfText(text, (value) => verifySuccession(value, genesis, primitives, bounds));
+  ...surplus: []
+): SuccessionProof | DecisionRefusal => {
+  checkOptions('verifySuccessionText', bounds, surplus);
+  return verdictOfText(text, (value) => verifySuccession(value, genesis, primitives, bounds));
+};

@@ -3,7 +3,7 @@ import type { TicketedResult } from '../index';
 import { type ApprovalRequest, callIn, type Message, partsOf } from './ai-sdk-messages';
 import { checkMembers } from './framework-members';
 import { findGenerated, parseWith } from './generated-values';
-import { fieldsOf } from './internals';
+import { fieldsOf, internals } from './internals';
 import type { ToolCall } from './tool-call';
 import {
   asText,
@@ -87,7 +87,9 @@ function withNote({ type, value }: ModelOutput, text: string): ModelOutput {
 export function requireApproval<Tool extends object>(
   tool: Tool,
   options: ToolApprovalOptions<InputOf<Tool>, never> & { readonly kind: string },
+  ...surplus: []
 ): Tool {
+  internals.checkSurplus('requireApproval', surplus);
   if (typeof (tool as Partial<SdkTool> | undefined)?.execute !== 'function')
     throw new TypeError('the first argument must be an AI SDK tool that has an execute function');
   const original = tool as SdkTool;
@@ -153,8 +155,11 @@ async function keepGeneratedValues(request: ApprovalRequest, input: unknown, too
 export async function waitForVotes(
   messages: readonly Message[],
   tools: Readonly<Record<string, object>>,
-  { context, ...options }: WaitForVotesOptions & { readonly context?: unknown } = {},
+  given: WaitForVotesOptions & { readonly context?: unknown } = {},
+  ...surplus: []
 ): Promise<ApprovalMessage | undefined> {
+  internals.checkOptions('waitForVotes of the AI SDK', given, surplus);
+  const { context, ...options } = given;
   const answered = new Set(partsOf(messages, 'tool-approval-response').map(({ approvalId }) => approvalId));
   const requests = messages.flatMap((message, at) =>
     partsOf([message], 'tool-approval-request')

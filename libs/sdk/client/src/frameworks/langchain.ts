@@ -186,7 +186,9 @@ const definitions = (owner: unknown, name: string): number =>
 export function requireApproval<Tool extends { readonly name: string; readonly schema: unknown }>(
   tool: Tool,
   options?: ToolApprovalOptions<InputOf<Tool>, never>,
+  ...surplus: []
 ): Tool {
+  internals.checkSurplus('requireApproval', surplus);
   // A tool that overrides `invoke` could act without calling `_call`, and so without approval.
   if (definitions(tool, '_call') === 0 || definitions(tool, 'invoke') !== 1)
     throw new TypeError(
@@ -217,7 +219,9 @@ export async function waitForVotes(
   paused: object,
   tools: readonly { readonly name: string }[],
   options: WaitForVotesOptions = {},
+  ...surplus: []
 ): Promise<boolean> {
+  internals.checkOptions('waitForVotes', options, surplus);
   const { __interrupt__: returned, tasks } = paused as PausedGraph;
   // A graph's own state can also have a field named `tasks`.
   const interrupts = returned ?? [tasks].flat().flatMap((task) => task?.interrupts ?? []);

@@ -2,6 +2,7 @@ import { tryParseJson } from '@concordat/protocol';
 import * as sdk from '@openai/agents-core/utils/internal';
 import { StateError } from '../index';
 import { checkMembers } from './framework-members';
+import { internals } from './internals';
 import { findGenerated } from './generated-values';
 import { RunCall, type RunContext } from './openai-agents-calls';
 import type { ToolCall } from './tool-call';
@@ -155,7 +156,9 @@ async function runCall(
 export function requireApproval<Tool extends { readonly type: 'function'; readonly name: string }>(
   tool: Tool,
   options?: ToolApprovalOptions<InputOf<Tool>, never>,
+  ...surplus: []
 ): Tool {
+  internals.checkSurplus('requireApproval', surplus);
   if (typeof (tool as Partial<FunctionTool> | undefined)?.invoke !== 'function')
     throw new TypeError("the first argument must be the result of the Agents SDK's tool()");
   checkMembers('OpenAI Agents', sdk, ['prepareFunctionToolInput', 'setFunctionToolPreparedInput']);
@@ -193,7 +196,9 @@ function isCalled(tool: FunctionTool, { name, namespace }: FunctionCall): boolea
 export async function waitForVotes<Item extends Interruption>(
   state: RunState<Item>,
   options: WaitForVotesOptions = {},
+  ...surplus: []
 ): Promise<boolean> {
+  internals.checkOptions('waitForVotes', options, surplus);
   checkMembers('OpenAI Agents', state, ['_context']);
   const { _context: context } = state as { readonly _context?: RunContext };
   const paused = state.getInterruptions().flatMap((item) => {

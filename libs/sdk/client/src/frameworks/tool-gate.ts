@@ -87,6 +87,7 @@ export class ToolGate implements ProtectedTool {
     options: ToolApprovalOptions<never, never> = {},
     entry?: (...args: never[]) => unknown,
   ) {
+    internals.checkOptions('requireApproval for a tool', options);
     if (gateOf(tool) !== undefined) throw new TypeError('the tool already requires approval: wrap it only once');
     const { pause = true, kind = name, conversation, ...rest } = options as ToolApprovalOptions<unknown>;
     if (conversation !== undefined && rest.key !== undefined)
@@ -221,7 +222,6 @@ export async function waitForAll<Paused extends { readonly gate: ToolGate; reado
   paused: readonly Paused[],
   options: WaitForVotesOptions,
 ): Promise<(Paused & { readonly reason: string | undefined })[]> {
-  internals.checkOptions('waitForVotes', options);
   const { waitMs, signal } = options;
   const waits = paused.map((each) => ({ each, stop: new AbortController() }));
   try {

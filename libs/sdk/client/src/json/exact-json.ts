@@ -9,6 +9,7 @@ import {
   notJsonMessage,
   skipSpace,
 } from '@concordat/protocol';
+import { checkSurplus } from '../options/check-options';
 import { CertificateError } from './json-fields';
 
 /** The certificate field that contains the proposed value, whose text must be preserved exactly. */
@@ -71,7 +72,8 @@ function keepOwnValue(text: string, value: unknown): void {
  * White space, escapes, key order and a byte order mark do not matter. Throws a {@link CertificateError} for invalid
  * JSON, a duplicate key, or an integer that JavaScript would round.
  */
-export function parseExactly(text: string): unknown {
+export function parseExactly(text: string, ...surplus: []): unknown {
+  checkSurplus('parseExactly', surplus);
   const bare = text.startsWith('\ufeff') ? text.slice(1) : text;
   let value: unknown;
   try {

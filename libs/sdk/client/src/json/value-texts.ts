@@ -9,6 +9,7 @@ import {
   skipSpace,
   writeJson,
 } from '@concordat/protocol';
+import { LostValue, strictJson } from './strict-json';
 
 /**
  * A tree of field names that shows where a response contains proposed values. `true` marks a field that contains such a
@@ -95,35 +96,29 @@ export function parseSerializedValue(serialized: unknown, encoding: unknown): Pa
   return encoding === undefined ? parseValueText(text, serialized) : parseValueText(undefined, JSON.parse(text));
 }
 
+/** A JsonText is sent as written, so its numbers need no check. UTF-8 cannot encode an unpaired surrogate. */
+function skipText(value: unknown, original: unknown): unknown {
+  if (!(original instanceof JsonText)) return value;
+  if (!original.text.isWellFormed()) throw new LostValue('an unpaired surrogate in a JsonText');
+  return null;
+}
+
 /**
- * Throws unless the value can be written as JSON. It also throws for a nested JsonText with invalid text, because
+ * Throws a TypeError unless JSON can hold the value. It also throws for a nested JsonText with invalid text, because
  * copying that text verbatim could inject other fields into the surrounding JSON.
  */
-function checkJson(value: unknown): void {
-  let written: unknown;
-  try {
-    written = JSON.stringify(value);
-  } catch (cause) {
-    if (!(cause instanceof SyntaxError)) throw cause;
-    throw new TypeError('a JsonText in this value is not valid JSON', { cause });
-  }
-  if (written === undefined) throw new TypeError('a value must be JSON, so it cannot be undefined or a function');
+export function checkJson(name: string, value: unknown): void {
+  const advice = 'convert it to an object, array, string or finite number';
+  strictJson(value, (problem) => new TypeError(`${name}: is not JSON: ${problem}; ${advice}`), skipText);
 }
 
 /**
  * Returns the JSON text of a value to propose, with each JsonText copied verbatim. Throws a TypeError if the value is
  * not JSON.
  */
-export function proposedText(value: unknown): string {
-  if (!(value instanceof JsonText)) {
-    checkJson(value);
-    return writeJson(value);
-  }
-  try {
-    value.parse();
-  } catch (cause) {
-    throw new TypeError('the text of this value is not JSON', { cause });
-  }
+export function proposedText(value: unknown, name = 'value'): string {
+  checkJson(name, value);
+  if (!(value instanceof JsonText)) return writeJson(value);
   // Trim white space, because it would be lost when the value is embedded in a response.
   const start = skipSpace(value.text, 0);
   return value.text.slice(start, endOfValue(value.text, start));

@@ -61,6 +61,19 @@ describe('ConcordatModule', () => {
     await app.close();
   });
 
+  it('fails the start if a second import has other options, and names them without their values', async () => {
+    const second = ConcordatModule.forRootAsync({ useFactory: () => ({ ...OPTIONS, token: 'hunter2' }) });
+    await expect(start(ConcordatModule.forRoot(OPTIONS), moduleOf([], { imports: [second] }))).rejects.toThrow(
+      /^ConcordatModule is imported twice with different options \(token\): import it once/,
+    );
+  });
+
+  it('shares one client between two imports with equal options', async () => {
+    const app = await start(ConcordatModule.forRoot(OPTIONS), ConcordatModule.forRootAsync({ useClass: Options }));
+    expect(connect).toHaveBeenCalledTimes(1);
+    await app.close();
+  });
+
   it("fails the application's start with the error of connect", async () => {
     jest.mocked(connect).mockRejectedValue(new Error('no context'));
     await expect(start(ConcordatModule.forRoot())).rejects.toThrow('no context');

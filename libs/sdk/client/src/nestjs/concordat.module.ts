@@ -1,12 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   type ConfigurableModuleAsyncOptions,
   ConfigurableModuleBuilder,
   type DynamicModule,
+  Global,
   Module,
   type OnApplicationShutdown,
 } from '@nestjs/common';
 import { connect, type ConnectOptions, SwarmClient } from '../index';
-import { checkOptions } from '../options/check-options';
+import { checkOptions, copyOptions } from '../options/check-options';
 import { ConcordatHealthIndicator } from './health-indicator';
 
 /** A provider that `forRootAsync` accepts as `useClass` or `useExisting`. */
@@ -18,19 +20,35 @@ export interface ConcordatOptionsFactory {
 /** The options of `forRootAsync`: `useFactory` with `inject`, `useClass` or `useExisting`, and `imports`. */
 export type ConcordatModuleAsyncOptions = ConfigurableModuleAsyncOptions<ConnectOptions, 'createConcordatOptions'>;
 
-/** Closes only the client that it has connected, so a test can override SwarmClient with any mock. */
+/** The application's one connection. It closes only its own client, so a test can override SwarmClient with any mock. */
 class Connection implements OnApplicationShutdown {
-  private client: SwarmClient | undefined;
+  private opened: { readonly options: ConnectOptions; readonly client: Promise<SwarmClient> } | undefined;
 
-  async open(options: ConnectOptions): Promise<SwarmClient> {
-    this.client = await connect(options);
-    return this.client;
+  open(given: ConnectOptions): Promise<SwarmClient> {
+    checkOptions('connect', given);
+    const options = copyOptions('connect', given);
+    this.opened ??= { options, client: connect(options) };
+    const first = this.opened.options;
+    const names = Object.keys({ ...first, ...options }) as (keyof ConnectOptions)[];
+    const different = names.filter((name) => !isDeepStrictEqual(first[name], options[name]));
+    if (different.length === 0) return this.opened.client;
+    // Nest would inject one of the two clients everywhere, so some calls would use the wrong swarm or key.
+    throw new TypeError(
+      `ConcordatModule is imported twice with different options (${different.join(', ')}): import it once, ` +
+        'and create any other client with `connect` in a provider of your own',
+    );
   }
 
   async onApplicationShutdown(): Promise<void> {
-    await this.client?.close();
+    const client = await this.opened?.client.catch(() => undefined);
+    await client?.close();
   }
 }
+
+/** Nest creates this module once per application, and runs the shutdown hooks of global modules last. */
+@Global()
+@Module({ providers: [Connection], exports: [Connection] })
+class ConnectionModule {}
 
 const { ConfigurableModuleClass, MODULE_OPTIONS_TOKEN } = new ConfigurableModuleBuilder<ConnectOptions>({
   moduleName: 'Concordat',
@@ -41,12 +59,10 @@ const { ConfigurableModuleClass, MODULE_OPTIONS_TOKEN } = new ConfigurableModule
 /** Adds the client to a module that provides only the options. */
 const withClient = ({ imports = [], providers = [] }: DynamicModule): DynamicModule => ({
   module: ConcordatModule,
-  // Nest runs the shutdown hooks of global modules last, so the application's own hooks can still use the client.
   global: true,
-  imports,
+  imports: [ConnectionModule, ...imports],
   providers: [
     ...providers,
-    Connection,
     {
       provide: SwarmClient,
       inject: [Connection, MODULE_OPTIONS_TOKEN],
@@ -73,13 +89,14 @@ const withClient = ({ imports = [], providers = [] }: DynamicModule): DynamicMod
 @Module({})
 export class ConcordatModule {
   /** Connects with the options of `connect`. Without any, it uses CONCORDAT_CONTEXT, or else the local swarm. */
-  static forRoot(options: ConnectOptions = {}): DynamicModule {
+  static forRoot(options: ConnectOptions = {}, ...surplus: []): DynamicModule {
+    checkOptions('connect', options, surplus);
     return withClient(ConfigurableModuleClass.register(options));
   }
 
   /** Connects with options that come from other providers, such as a `ConfigService`. */
-  static forRootAsync(options: ConcordatModuleAsyncOptions): DynamicModule {
-    checkOptions('ConcordatModule.forRootAsync', options);
+  static forRootAsync(options: ConcordatModuleAsyncOptions, ...surplus: []): DynamicModule {
+    checkOptions('ConcordatModule.forRootAsync', options, surplus);
     return withClient(ConfigurableModuleClass.registerAsync(options));
   }
 }

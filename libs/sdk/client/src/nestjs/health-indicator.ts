@@ -35,8 +35,9 @@ export class ConcordatHealthIndicator {
   async isHealthy<Key extends string = 'concordat'>(
     key = 'concordat' as Key,
     options: ConcordatHealthOptions = {},
+    ...surplus: []
   ): Promise<ConcordatHealthResult<Key>> {
-    checkOptions('isHealthy', options);
+    checkOptions('isHealthy', options, surplus);
     const message = await this.problem(options.timeoutMs ?? TIMEOUT_MS);
     const health = message === undefined ? { status: 'up' } : { status: 'down', message };
     return { [key]: health } as ConcordatHealthResult<Key>;

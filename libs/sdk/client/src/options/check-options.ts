@@ -1,6 +1,5 @@
 import { StateError } from '../state/state-error-class';
-import { warn } from '../warn';
-import { type Call, HARMFUL_NAMES, OPTIONS, STRICT_CALLS } from './option-table';
+import { type Call, FLAGS, HINTS, OPTIONS } from './option-table';
 
 type Difference<A, B> = Exclude<A, B> | Exclude<B, A>;
 type Drift<Name extends Call, Options> = Difference<keyof Options & string, (typeof OPTIONS)[Name][number]>;
@@ -9,59 +8,53 @@ type InTable<Name extends Call, Options> = [Drift<Name, Options>] extends [never
   ? unknown
   : { readonly differsFromTable: Drift<Name, Options> };
 
-/** The calls that report every invalid option as a TypeError. */
-const TYPE_ERROR_CALLS: readonly Call[] = ['connect', 'browser connect', 'requireApproval'];
-/** Bounds the warnings of a program that passes its own data as options. */
-const WARNINGS_MAX = 1_000;
-const warned = new Set<string>();
+/** The calls that report all invalid input as a TypeError. The others throw the StateError `INVALID_FIELD`. */
+const TYPE_ERROR_CALLS = /^(connect|browser connect|requireApproval|verify|fetchEpochChain|pin$|\w+Store$)/;
 
-function warnOnce(message: string): void {
-  if (warned.has(message) || warned.size >= WARNINGS_MAX) return;
-  warned.add(message);
-  warn(message);
+const optionError = (call: string, message: string): Error =>
+  TYPE_ERROR_CALLS.test(call) ? new TypeError(message) : new StateError('INVALID_FIELD', message);
+
+function unknownOption(call: Call, name: string): Error {
+  const hint = HINTS.find((each) => each.calls.test(call) && each.names.test(name));
+  const advice = hint?.advice ?? `the options of ${call} are ${OPTIONS[call].join(', ')}`;
+  return optionError(call, `${name}: unknown option; ${advice}`);
 }
 
-const optionError = (call: Call, message: string): Error =>
-  TYPE_ERROR_CALLS.includes(call) ? new TypeError(message) : new StateError('INVALID_FIELD', message);
-
-function checkHarmful(call: Call, options: Readonly<Record<string, unknown>>): void {
-  for (const { names, unless, advice } of HARMFUL_NAMES[call] ?? []) {
-    const name = names.find((each) => options[each] !== undefined);
-    if (name !== undefined && unless.every((real) => options[real] === undefined))
-      throw optionError(call, `${name}: unknown option; ${advice}`);
-  }
+/** Throws if a call received arguments after its last parameter. Declare them as `...surplus: []`. */
+export function checkSurplus(call: string, surplus: readonly unknown[]): void {
+  if (surplus.some((each) => each !== undefined))
+    throw optionError(call, `${call}: too many arguments; remove those after its last parameter`);
 }
 
-function onUnknown(call: Call, name: string): void {
-  const known = OPTIONS[call].join(', ');
-  if (STRICT_CALLS.includes(call)) throw optionError(call, `${name}: unknown option; the options are ${known}`);
-  warnOnce(`${call} ignores the unknown option ${JSON.stringify(name)}; its options are ${known}`);
-}
+/** A promise, a signal, a URL and a Map are objects too, but a call would read no field from them. */
+const hasFields = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object Object]';
 
-function onSingleValue(call: Call): void {
-  const rule = `must be an object with any of ${OPTIONS[call].join(', ')}`;
-  // A bare idempotency key would be ignored, and a retry would then run the call twice.
-  if (STRICT_CALLS.includes(call) || call === 'app.call') throw optionError(call, `options: ${rule}`);
-  warnOnce(`${call} ignores its options, which ${rule}`);
+/** Throws unless an argument is an object. `checkedRequest` then rejects its unknown fields. */
+export function checkObject(name: string, value: unknown): void {
+  if (!hasFields(value)) throw optionError(name, `${name}: must be an object with named fields`);
 }
 
 /**
- * Throws or warns for each option that `call` would ignore (Spec §20.12). No message contains a value, which could be a
- * secret. Public calls must pass only known options to each other.
+ * Throws for everything that `call` would ignore (Spec §20.12). No message contains a value, which could be a secret.
+ * Public calls must pass only known options to each other.
  */
 export function checkOptions<Name extends Call, Options extends object>(
   call: Name,
   options: (Options & InTable<Name, Options>) | undefined,
+  surplus: readonly unknown[] = [],
 ): void {
-  const given: unknown = options;
-  if (typeof given === 'string' || given instanceof URL) onSingleValue(call);
-  // `map` passes an index in place of the options.
-  if (typeof given !== 'object' || given === null) return;
+  checkSurplus(call, surplus);
+  if (options === undefined) return;
   const known: readonly string[] = OPTIONS[call];
-  const fields = given as Readonly<Record<string, unknown>>;
-  checkHarmful(call, fields);
-  for (const name of Object.keys(fields))
-    if (!known.includes(name) && fields[name] !== undefined) onUnknown(call, name);
+  if (!hasFields(options))
+    throw optionError(call, `options: must be an object; the options of ${call} are ${known.join(', ')}`);
+  const fields = options as Readonly<Record<string, unknown>>;
+  for (const name in fields) {
+    if (fields[name] === undefined) continue;
+    if (!known.includes(name)) throw unknownOption(call, name);
+    if (FLAGS.includes(name) && typeof fields[name] !== 'boolean')
+      throw optionError(call, `${name}: must be true or false`);
+  }
 }
 
 /** Copies options. Unlike a spread, it keeps the known options that they inherit, such as the getters of a class. */

@@ -5,6 +5,24 @@ const LOCK = [...CALL, 'ttlMs', 'waitMs', 'value'] as const;
 const APPROVAL_WAIT = [...CALL, 'waitMs', 'onWaiting'] as const;
 const BROWSER_CONNECT = ['servers', 'genesis', 'unverified', 'pin', 'privateKey', 'clientId', 'token'] as const;
 
+const ACTION = ['kind', 'resource', 'arguments', 'salt'] as const;
+const TICKET_REQUEST = [...ACTION, 'key', 'purpose', 'costMax', 'lifeMs', 'again'] as const;
+const APPROVAL = [
+  ...APPROVAL_WAIT,
+  'kind',
+  'key',
+  'repeat',
+  'reuse',
+  'cost',
+  'resource',
+  'purpose',
+  'context',
+  'swarm',
+  'store',
+  'storedResult',
+] as const;
+const ACROSS_EPOCHS = ['chain', 'trustedTable', 'epochs', 'maxEpochAge', 'pin'] as const;
+
 /**
  * The options of each public call, under the name that messages use for it. The call's `checkOptions` does not compile
  * if its row differs from the type of its options.
@@ -13,6 +31,9 @@ export const OPTIONS = {
   // Connections and decisions
   connect: [...BROWSER_CONNECT, 'context', 'members', 'accessKeyFile', 'swarm', 'keyFile', 'ca', 'brokerFiles'],
   'connect.brokerFiles': ['nkeyFile', 'caFile', 'certFile', 'keyFile'],
+  'connect.members': ['nodeId', 'url', 'ca'],
+  pin: ['epoch', 'tableHash'],
+  'a function of askMembers': ['node', 'timeoutMs', 'headers'],
   'browser connect': BROWSER_CONNECT,
   'swarm.propose': PROPOSE,
   'swarm.decide': PROPOSE,
@@ -79,25 +100,17 @@ export const OPTIONS = {
   'tickets.policies': CALL,
   'tickets.budgets': CALL,
   'tickets.halts': CALL,
-  'the request for a ticket': ['kind', 'key', 'arguments', 'resource', 'salt', 'purpose', 'costMax', 'lifeMs', 'again'],
+  'the request for a ticket': TICKET_REQUEST,
+  // A request and a start also describe their action.
+  'an action': [...TICKET_REQUEST, 'store', 'cost'],
+  'the start of a ticket': [...ACTION, 'store', 'cost'],
+  'the target of a halt': ['kind', 'agent'],
   withTicket: ['kind', 'store', 'resource', 'cost', 'clockErrorMs', 'reuse', 'storedResult'],
   'a function of withTicket': [...CALL, 'waitMs', 'salt'],
-  requireApproval: [
-    ...APPROVAL_WAIT,
-    'kind',
-    'key',
-    'repeat',
-    'reuse',
-    'cost',
-    'resource',
-    'purpose',
-    'again',
-    'context',
-    'swarm',
-    'store',
-    'storedResult',
-  ],
+  requireApproval: [...APPROVAL, 'again'],
+  'requireApproval for a tool': [...APPROVAL, 'pause', 'conversation'],
   waitForVotes: ['waitMs', 'signal'],
+  'waitForVotes of the AI SDK': ['waitMs', 'signal', 'context'],
 
   // Administration
   'changes.list': CALL,
@@ -138,6 +151,33 @@ export const OPTIONS = {
   'testApp.deploy': ['quotaBytes', 'sandbox'],
   'testApp.call': [...CALL, 'idempotencyKey'],
   'testApp.query': CALL,
+  'MemoryAppStore.call': ['caller', 'time'],
+  'MemoryAppStore.query': ['caller'],
+
+  // Verifiers
+  verifyBallot: ACROSS_EPOCHS,
+  verifyBallotPaper: ACROSS_EPOCHS,
+  verifyBallotText: ACROSS_EPOCHS,
+  verifyCheckpointProof: ACROSS_EPOCHS,
+  verifyCompactDecision: ACROSS_EPOCHS,
+  verifyDecision: ACROSS_EPOCHS,
+  verifyDecisionText: ACROSS_EPOCHS,
+  verifyEntry: ACROSS_EPOCHS,
+  verifyEpochChain: ACROSS_EPOCHS,
+  verifyEvidence: ACROSS_EPOCHS,
+  verifyEvidenceBytes: ACROSS_EPOCHS,
+  verifyEvidenceText: ACROSS_EPOCHS,
+  verifyGrant: ACROSS_EPOCHS,
+  verifyLogFile: ACROSS_EPOCHS,
+  verifyReceipt: ACROSS_EPOCHS,
+  verifySwarmKey: ACROSS_EPOCHS,
+  verifySwarmShares: ACROSS_EPOCHS,
+  verifySwarmSignedText: ACROSS_EPOCHS,
+  verifySuccession: ['maxEpochAge', 'pin'],
+  verifySuccessionText: ['maxEpochAge', 'pin'],
+  'verifyGrant.action': [...ACTION, 'executor', 'cost', 'nowMs', 'clockErrorMs'],
+  'verifyKeyProof.swarm': ['swarmId', 'epochs'],
+  fetchEpochChain: ['upTo', 'trustedTable', 'maxEpochAge'],
 
   // NestJS. `forRoot` has the options of `connect`.
   'ConcordatModule.forRootAsync': [
@@ -154,55 +194,19 @@ export const OPTIONS = {
 /** The name of a row of the table. */
 export type Call = keyof typeof OPTIONS;
 
-/** The calls that throw for every unknown option. They did so from their first release, so no program relies on less. */
-export const STRICT_CALLS: readonly Call[] = [
-  'requireApproval',
-  'apps.rollback',
-  'apps.pause',
-  'apps.resume',
-  'testApp',
-  'testApp.deploy',
-  'testApp.call',
-  'testApp.query',
+/** The options that must be booleans. A call would read another value, such as `'false'`, as one of the two. */
+export const FLAGS: readonly string[] = ['early', 'force', 'open', 'pause', 'quiet'];
+
+/** Advice for an unknown option, where the list of the call's options would not show what to write. */
+export const HINTS: readonly { readonly calls: RegExp; readonly names: RegExp; readonly advice: string }[] = [
+  {
+    calls: /^state\.(put|create|update|txn)$/,
+    names: /^ttl/,
+    advice: 'to let a key expire, give it a `lease` from `state.lease(ttlMs)` or `state.grant(ttlMs)`',
+  },
+  {
+    calls: /^state\.(txn|deletePrefix)$/,
+    names: /revision$/i,
+    advice: 'put the condition into the `if` of a transaction, and pass that to `txn`',
+  },
 ];
-
-/** Unknown options that would cause a wrong result if they were ignored. */
-interface HarmfulNames {
-  readonly names: readonly string[];
-  /** The real options. If one of them is present, the name only causes a warning. */
-  readonly unless: readonly string[];
-  readonly advice: string;
-}
-
-const IF_REVISION = { names: ['if_revision'], unless: ['ifRevision'], advice: 'pass `ifRevision`' };
-const TTL = {
-  names: ['ttl', 'ttlMs'],
-  unless: ['lease'],
-  advice: 'to let the key expire, pass a `lease` from `state.lease(ttlMs)` or `state.grant(ttlMs)`',
-};
-const URL_OPTION = {
-  names: ['url'],
-  unless: ['servers', 'members', 'context'],
-  advice: 'pass the address as `servers`',
-};
-const IDEMPOTENCY_KEY = {
-  names: ['idempotency_key', 'idempotencykey', 'idempotentKey', 'idempotenceKey'],
-  unless: ['idempotencyKey'],
-  advice: 'pass `idempotencyKey`',
-};
-
-/** The names for which other calls throw. Each addition can break a released program. */
-export const HARMFUL_NAMES: { readonly [Name in Call]?: readonly HarmfulNames[] } = {
-  connect: [URL_OPTION],
-  'browser connect': [URL_OPTION],
-  'state.put': [IF_REVISION, TTL],
-  'state.create': [TTL],
-  'state.update': [TTL],
-  'state.delete': [IF_REVISION],
-  'state.deletePrefix': [{ ...IF_REVISION, unless: [], advice: 'for a condition, use `txn`' }],
-  'state.txn': [
-    { ...IF_REVISION, unless: [], advice: "add the condition to the transaction's `if`" },
-    { ...TTL, unless: [], advice: 'to let a key expire, give its step a `lease`' },
-  ],
-  'app.call': [IDEMPOTENCY_KEY],
-};

@@ -13,6 +13,7 @@ import {
 import { canonicalJson, endOfValue, skipSpace } from '@concordat/protocol';
 import { parseExactly } from '../json/exact-json';
 import { CertificateError } from '../json/json-fields';
+import { checkSurplus } from '../options/check-options';
 import { type DecisionRefusal, must, verdictOf } from '../verdict';
 
 /** The `format` field of an exported audit log. */
@@ -77,8 +78,9 @@ function archivedIn(line: string, at: number): KeptEntry {
  * Parses an exported audit log, and converts each entry to canonical JSON. It verifies nothing; use
  * {@link verifyLogFile} for that. Malformed text returns `holds: false`.
  */
-export const readLogText = (text: string): LogFile | DecisionRefusal =>
-  shaped(() => {
+export const readLogText = (text: string, ...surplus: []): LogFile | DecisionRefusal => {
+  checkSurplus('readLogText', surplus);
+  return shaped(() => {
     const [first = '', ...rest] = valuesIn(text);
     const header = logHeaderIn(first);
     const items = rest.map((value, at) => logItemIn(value, at, header));
@@ -86,6 +88,7 @@ export const readLogText = (text: string): LogFile | DecisionRefusal =>
     if (header.archived === undefined) return { header, entries };
     return { header, archive: items.filter((item) => typeof item !== 'string'), entries };
   });
+};
 
 /** Parses the first JSON text of an export. Throws a CertificateError or a ShapeError. */
 export const logHeaderIn = (text: string): LogHeader => headerShape(parseExactly(text), '');

@@ -1,5 +1,6 @@
 import type { AnswerOf } from '@concordat/api';
 import { type Ask, RefusedRequest } from '../ask-members';
+import { checkSurplus } from '../options/check-options';
 
 /**
  * The security status of a swarm, as its guards report it. A field is null if the guard that provides it is
@@ -25,7 +26,9 @@ export const noOrchestrator = (why: string): RefusedRequest =>
  */
 export async function getSwarmSecurityStatus(
   source: Ask | { getSwarmSecurityStatus(): Promise<SwarmSecurityStatus> },
+  ...surplus: []
 ): Promise<SwarmSecurityStatus> {
+  checkSurplus('getSwarmSecurityStatus', surplus);
   if (typeof source === 'function') return (await source('protection.status')) as SwarmSecurityStatus;
   // A JavaScript caller can pass anything.
   if (typeof (source as Partial<typeof source> | undefined)?.getSwarmSecurityStatus !== 'function')

@@ -9,6 +9,7 @@ import {
   type NodeId,
 } from '@concordat/protocol';
 import { provenEpochs, type AcrossEpochs } from '../epochs/epoch-chain';
+import { checkOptions } from '../options/check-options';
 import { evidenceToJson, type EvidenceJson } from './evidence-format';
 import { CertificateError } from '../json/json-fields';
 import { evidenceFromJson } from './read-evidence';
@@ -82,7 +83,11 @@ export const verifyEvidenceBytes = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): EvidenceVerdict => verdictOf(() => provenBy(proof, basisOf(genesis, primitives, across)));
+  ...surplus: []
+): EvidenceVerdict => {
+  checkOptions('verifyEvidenceBytes', across, surplus);
+  return verdictOf(() => provenBy(proof, basisOf(genesis, primitives, across)));
+};
 
 /**
  * Verifies offline that JSON evidence proves that a member broke the protocol. After epoch 0, `across` must contain the
@@ -93,11 +98,14 @@ export const verifyEvidence = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): EvidenceVerdict =>
-  verdictOf(() => {
+  ...surplus: []
+): EvidenceVerdict => {
+  checkOptions('verifyEvidence', across, surplus);
+  return verdictOf(() => {
     const basis = basisOf(genesis, primitives, across);
     return provenBy(bytesOf(proof, basis), basis);
   });
+};
 
 /** Parses the JSON text of an evidence file, and verifies it with {@link verifyEvidence}. */
 export const verifyEvidenceText = (
@@ -105,7 +113,11 @@ export const verifyEvidenceText = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): EvidenceVerdict => verdictOfText<EvidenceProof>(text, (value) => verifyEvidence(value, genesis, primitives, across));
+  ...surplus: []
+): EvidenceVerdict => {
+  checkOptions('verifyEvidenceText', across, surplus);
+  return verdictOfText<EvidenceProof>(text, (value) => verifyEvidence(value, genesis, primitives, across));
+};
 
 /** Verifies binary evidence and converts it to JSON. Throws a {@link CertificateError} if it is invalid. */
 export function evidenceAsJson(

@@ -2,6 +2,7 @@ import { type KnownHeads, type LogEntry, readEntry, signedHead } from '@concorda
 import { anyObject, hex, listOf, oneOf, recordWith, ShapeError, signedAppointment } from '@concordat/guards';
 import { canonicalJson, fromHex, type Genesis, utf8Bytes, verifyMerklePath } from '@concordat/protocol';
 import { type AcrossEpochs } from '../epochs/epoch-chain';
+import { checkOptions } from '../options/check-options';
 import { must, verdictOf, type DecisionRefusal } from '../verdict';
 import type { VerifierPrimitives } from '../verifier';
 import { chainField, type LogFile, shaped } from './log-text';
@@ -31,6 +32,14 @@ export interface EntryProof {
   readonly entry: LogEntry;
 }
 
+/** The verifiers would not notice options in place of the heads, or a head with a misspelt field. */
+function checkHeads(heads: unknown): void {
+  const isHead = (head: Partial<KnownHeads[number]> | null): boolean =>
+    typeof head?.size === 'number' && typeof head.root === 'string';
+  if (!(Array.isArray(heads) && heads.every(isHead)))
+    throw new TypeError('heads: must be an array of { size, root }; pass [] if you have none, and then the options');
+}
+
 /**
  * Verifies an exported audit log offline against the genesis. Pass log heads (size and Merkle root) that you obtained
  * earlier as `heads`. Verification then fails if any entry that those heads cover has changed (Spec §12.6). An invalid
@@ -45,14 +54,18 @@ export const verifyLogFile = (
   primitives: VerifierPrimitives,
   heads: KnownHeads = [],
   across: AcrossEpochs = {},
-): LogProof | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): LogProof | DecisionRefusal => {
+  checkOptions('verifyLogFile', across, surplus);
+  checkHeads(heads);
+  return verdictOf(() => {
     const verifier = new LogVerifier(genesis, primitives, across);
     verifier.addHeader(header, heads);
     for (const kept of archive) verifier.add(kept);
     for (const text of entries) verifier.add(text);
     return verifier.finish(header);
   });
+};
 
 /**
  * Verifies offline that an entry is in an audit log, given the response of `log.prove`. An invalid proof returns
@@ -64,8 +77,11 @@ export const verifyEntry = (
   primitives: VerifierPrimitives,
   heads: KnownHeads = [],
   across: AcrossEpochs = {},
-): EntryProof | DecisionRefusal =>
-  shaped(() => {
+  ...surplus: []
+): EntryProof | DecisionRefusal => {
+  checkOptions('verifyEntry', across, surplus);
+  checkHeads(heads);
+  return shaped(() => {
     const parsed = proofShape(proof, '');
     const { entry, path, head } = parsed;
     checkHead(parsed, genesis, primitives, across);
@@ -86,3 +102,4 @@ export const verifyEntry = (
     must(isIncluded, 'the Merkle proof in path does not show the entry at its index in the log');
     return { holds: true, log, size, root, entry: read };
   });
+};

@@ -55,7 +55,7 @@ export interface Channel {
   prove?(key: string, atLeast: number, limits: CallLimits): Promise<KeyAnswer>;
 }
 
-/** Returns only the options that every call accepts. A public call warns if it is passed others. */
+/** Returns only the options that every call accepts. A public call rejects others. */
 export const callOptionsOf = ({ timeoutMs, signal }: CallOptions): CallOptions => ({ timeoutMs, signal });
 
 /** Returns the limits of a call that starts now. Throws a RangeError for an invalid timeout. */

@@ -5,7 +5,8 @@ import { type KeyProof, verifyKeyProof } from './key-proof';
 import { HISTORY, StateLink } from '../testing/state-link';
 
 const primitives = verifierPrimitives('ed25519');
-const verdictOf = (proof: unknown): unknown => verifyKeyProof(proof, HISTORY, primitives);
+const KNOWN = { swarmId: HISTORY.swarmId, epochs: HISTORY.epochs };
+const verdictOf = (proof: unknown): unknown => verifyKeyProof(proof, KNOWN, primitives);
 
 describe('Merkle proof of a stored key', () => {
   const link = new StateLink();
@@ -19,7 +20,7 @@ describe('Merkle proof of a stored key', () => {
     const entry = { key: 'k/100', value: '100'.repeat(20), revision: 1, created: 1, version: 1, lease: null };
     const shown = { holds: true, key: 'k/100', entry, revision: 300, epoch: 0, sequence: 8 };
     expect(verdictOf(proof)).toEqual(shown);
-    expect(verifyKeyProof(proof, HISTORY, portablePrimitives('ed25519'))).toEqual(shown);
+    expect(verifyKeyProof(proof, KNOWN, portablePrimitives('ed25519'))).toEqual(shown);
   });
 
   it.each(['a', 'k/1000', 'z'])('proves that the key "%s" is absent', (key) => {

@@ -11,6 +11,7 @@ import { provenEntry, type Entry } from '@concordat/shared-state';
 import { checkpointFromJson, checkpointToJson, type CheckpointJson } from '../decisions/checkpoint-format';
 import { CertificateError, Fields } from '../json/json-fields';
 import { committeeOf, namedEpoch } from '../epochs/named-epoch';
+import { checkOptions } from '../options/check-options';
 import { must, verdictOf, type DecisionRefusal } from '../verdict';
 import { certificateVerifier, type VerifierPrimitives } from '../verifier';
 
@@ -108,10 +109,13 @@ export function isOfNewestEpoch({ epoch, checkpoint }: KeyProof, epochs: Epochs)
  */
 export const verifyKeyProof = (
   proof: unknown,
-  { swarmId, epochs }: KnownSwarm,
+  swarm: KnownSwarm,
   primitives: VerifierPrimitives,
-): ProvenKey | DecisionRefusal =>
-  verdictOf((): ProvenKey => {
+  ...surplus: []
+): ProvenKey | DecisionRefusal => {
+  checkOptions('verifyKeyProof.swarm', swarm, surplus);
+  const { swarmId, epochs } = swarm;
+  return verdictOf((): ProvenKey => {
     const fields = new Fields(proof, '', [
       'format',
       'swarm_id',
@@ -148,3 +152,4 @@ export const verifyKeyProof = (
     if (typeof entry === 'string') throw new CertificateError(`pages: ${entry}`);
     return { holds: true, key, entry, revision: shape.shared?.revision ?? 0, epoch, sequence };
   });
+};

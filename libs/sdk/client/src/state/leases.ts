@@ -130,8 +130,8 @@ export class Leases {
         return lease.ended.signal;
       },
       leftMs: () => (checkHeld() ? Math.max(0, remainingMs(lease)) : 0),
-      revoke: (options = {}) => {
-        checkOptions('lease.revoke', options);
+      revoke: async (options = {}, ...surplus: []) => {
+        checkOptions('lease.revoke', options, surplus);
         return this.revoke(lease, options);
       },
       // A failed revocation must not replace the block's result. The lease is no longer renewed, so it expires.

@@ -62,8 +62,8 @@ export const heldLock = (name: string, fence: number, lease: HeldLease): HeldLoc
     return lease.signal;
   },
   leftMs: () => lease.leftMs(),
-  release(options = {}) {
-    checkOptions('lock.release', options);
+  async release(options = {}, ...surplus: []) {
+    checkOptions('lock.release', options, surplus);
     return lease.revoke(callOptionsOf(options));
   },
   ...disposal(() => lease.revoke().catch(() => undefined)),

@@ -6,6 +6,7 @@ import {
   failureMessage,
   type StateOperation,
 } from '@concordat/shared-state';
+import { LostValue, strictJson } from '../json/strict-json';
 import { UnknownOutcomeError } from '../swarm/errors';
 import { StateError, type StateErrorCode } from './state-error-class';
 
@@ -29,16 +30,14 @@ function rejectFractionalCost(request: Readonly<Record<string, unknown>>): void 
     if (typeof request[field] === 'number' && !Number.isInteger(request[field])) throw invalid(field, COST_RULE);
 }
 
-function copyAsJson(request: object): unknown {
-  const text = JSON.stringify(request, (field, value: unknown) => {
-    if (typeof value === 'string' && /\p{Cs}/u.test(value)) throw invalid(field, 'contains an unpaired surrogate');
-    // JSON cannot represent these types, and silently dropping the field could remove a condition from the request.
-    if (typeof value === 'function' || typeof value === 'symbol' || typeof value === 'bigint')
-      throw invalid(field, `must not be a ${typeof value}`);
-    return value;
-  });
-  return JSON.parse(text);
+function rejectSurrogate(value: unknown): unknown {
+  if (typeof value === 'string' && !value.isWellFormed()) throw new LostValue('an unpaired surrogate');
+  return value;
 }
+
+/** A field that JSON dropped or turned into null could remove a condition from the request, or reset a limit. */
+const copyAsJson = (request: object): unknown =>
+  JSON.parse(strictJson(request, (problem) => invalid('request', `is not JSON: ${problem}`), rejectSurrogate));
 
 /** Validates a request and removes its undefined fields. Throws a StateError that names the invalid field. */
 export function checkedRequest(request: object): StateOperation {

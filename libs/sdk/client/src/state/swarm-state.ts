@@ -6,7 +6,7 @@ import {
   type LockState,
   type StateOperationName,
 } from '@concordat/shared-state';
-import { checkOptions, copyOptions } from '../options/check-options';
+import { checkObject, checkOptions, checkSurplus, copyOptions } from '../options/check-options';
 import { SwarmError, UnreachableError } from '../swarm/errors';
 import { call, type LinkOptions, UNVERIFIED } from '../swarm/links/link';
 import { type Channel, order, type Outcome, callLimitsOf } from './channel';
@@ -76,8 +76,8 @@ export class SwarmState {
    * console.log(entry?.value ?? 'not set');
    * ```
    */
-  async get(key: string, options: GetOptions = {}): Promise<KeyAnswer> {
-    checkOptions('state.get', options);
+  async get(key: string, options: GetOptions = {}, ...surplus: []): Promise<KeyAnswer> {
+    checkOptions('state.get', options, surplus);
     const { channel } = this;
     const level = levelOf(options, ['latest', 'any', 'proven']);
     if (level === 'latest') return this.latest({ op: 'get', key }, options);
@@ -99,8 +99,8 @@ export class SwarmState {
    * Reads one page of the keys that start with `prefix`, in byte order. If `more` is true, pass the last key as `after`
    * to get the next page.
    */
-  async list(prefix: string, options: ListOptions = {}): Promise<ListAnswer> {
-    checkOptions('state.list', options);
+  async list(prefix: string, options: ListOptions = {}, ...surplus: []): Promise<ListAnswer> {
+    checkOptions('state.list', options, surplus);
     const { after, limit = BOUNDS.keysAtOnce, keysOnly = false, atLeast = 0 } = options;
     const page = { prefix, ...(after !== undefined && { after }), limit, keys_only: keysOnly };
     if (levelOf(options, ['latest', 'any']) === 'latest') return this.latest({ op: 'list', ...page }, options);
@@ -119,8 +119,8 @@ export class SwarmState {
    * const revision = await swarm.state.put('config/model', 'large');
    * ```
    */
-  async put(key: string, value: string, options: PutOptions = {}): Promise<number> {
-    checkOptions('state.put', options);
+  async put(key: string, value: string, options: PutOptions = {}, ...surplus: []): Promise<number> {
+    checkOptions('state.put', options, surplus);
     return this.write({ key, value, if_revision: options.ifRevision }, options);
   }
 
@@ -128,8 +128,13 @@ export class SwarmState {
    * Writes a key only if it does not exist, and resolves with the new revision. Otherwise rejects with a `CONFLICT`
    * error that contains the key's current `entry`.
    */
-  async create(key: string, value: string, options: Omit<PutOptions, 'ifRevision'> = {}): Promise<number> {
-    checkOptions('state.create', options);
+  async create(
+    key: string,
+    value: string,
+    options: Omit<PutOptions, 'ifRevision'> = {},
+    ...surplus: []
+  ): Promise<number> {
+    checkOptions('state.create', options, surplus);
     return this.write({ key, value, if_revision: 0 }, options);
   }
 
@@ -142,8 +147,9 @@ export class SwarmState {
     value: string,
     revision: number,
     options: Omit<PutOptions, 'ifRevision'> = {},
+    ...surplus: []
   ): Promise<number> {
-    checkOptions('state.update', options);
+    checkOptions('state.update', options, surplus);
     // Reject a missing revision, which would make this an unconditional put.
     checkRevision('revision', typeof revision === 'number' ? revision : NaN);
     return this.write({ key, value, if_revision: revision }, options);
@@ -153,8 +159,12 @@ export class SwarmState {
    * Deletes a key. In the result, `deleted` is 0 if the key did not exist. If `ifRevision` is set and differs from the
    * key's revision, the call rejects with `CONFLICT`.
    */
-  async delete(key: string, options: CallOptions & { readonly ifRevision?: number | undefined } = {}): Deleted {
-    checkOptions('state.delete', options);
+  async delete(
+    key: string,
+    options: CallOptions & { readonly ifRevision?: number | undefined } = {},
+    ...surplus: []
+  ): Deleted {
+    checkOptions('state.delete', options, surplus);
     return this.order({ op: 'delete', key, if_revision: options.ifRevision }, options);
   }
 
@@ -162,8 +172,8 @@ export class SwarmState {
    * Deletes all keys that start with `prefix`, in atomic steps of up to 1,000 keys. `timeoutMs` applies to each step.
    * If a step fails, the earlier steps remain in effect.
    */
-  async deletePrefix(prefix: string, options: CallOptions = {}): Deleted {
-    checkOptions('state.deletePrefix', options);
+  async deletePrefix(prefix: string, options: CallOptions = {}, ...surplus: []): Deleted {
+    checkOptions('state.deletePrefix', options, surplus);
     for (let deleted = 0; ;) {
       const step = await this.order({ op: 'delete_prefix', prefix }, options);
       deleted += step.deleted;
@@ -183,8 +193,9 @@ export class SwarmState {
    * });
    * ```
    */
-  async txn(transaction: Transaction, options: CallOptions = {}): Promise<TransactionAnswer> {
-    checkOptions('state.txn', options);
+  async txn(transaction: Transaction, options: CallOptions = {}, ...surplus: []): Promise<TransactionAnswer> {
+    checkOptions('state.txn', options, surplus);
+    checkObject('transaction', transaction);
     return this.order({ ...transaction, op: 'txn' }, options);
   }
 
@@ -201,8 +212,8 @@ export class SwarmState {
    * for await (const change of swarm.state.watch('config/', { after: revision })) console.log(change.kind, change.key);
    * ```
    */
-  watch(prefix: string, options: WatchOptions = {}): AsyncGenerator<Change, void, void> {
-    checkOptions('state.watch', options);
+  watch(prefix: string, options: WatchOptions = {}, ...surplus: []): AsyncGenerator<Change, void, void> {
+    checkOptions('state.watch', options, surplus);
     const { of = 'keys', exact = false, signal } = options;
     if (typeof exact !== 'boolean') throw invalid('exact', 'must be true or false');
     checkedRequest(exact ? { op: 'get', key: prefix } : { op: 'list', prefix });
@@ -218,8 +229,8 @@ export class SwarmState {
    * Reads one page of key changes after the revision `after`, which must be lower than the current revision. The result
    * contains every change up to the `revision` that it returns.
    */
-  async changes(prefix: string, after: number, options: CallOptions = {}): Promise<Changes> {
-    checkOptions('state.changes', options);
+  async changes(prefix: string, after: number, options: CallOptions = {}, ...surplus: []): Promise<Changes> {
+    checkOptions('state.changes', options, surplus);
     checkedRequest({ op: 'list', prefix });
     checkRevision('after', after);
     return pageAfter(this.channel, { of: 'keys', prefix, after }, callLimitsOf(options));
@@ -236,8 +247,8 @@ export class SwarmState {
    * await lease.revoke();
    * ```
    */
-  async lease(ttlMs: number, options: CallOptions = {}): Promise<HeldLease> {
-    checkOptions('state.lease', options);
+  async lease(ttlMs: number, options: CallOptions = {}, ...surplus: []): Promise<HeldLease> {
+    checkOptions('state.lease', options, surplus);
     this.closing.signal.throwIfAborted();
     return this.leases.grant(ttlMs, options);
   }
@@ -246,14 +257,14 @@ export class SwarmState {
    * Creates a lease that is not renewed, and resolves with its id. It lasts for `ttlMs` milliseconds, even if this
    * client closes.
    */
-  async grant(ttlMs: number, options: CallOptions = {}): Promise<number> {
-    checkOptions('state.grant', options);
+  async grant(ttlMs: number, options: CallOptions = {}, ...surplus: []): Promise<number> {
+    checkOptions('state.grant', options, surplus);
     return (await this.order({ op: 'grant', ttl_ms: ttlMs }, options)).lease;
   }
 
   /** Ends a lease, and resolves with the new revision. Only the lease's owner or an operator may do so. */
-  async revoke(lease: number, options: CallOptions = {}): Promise<number> {
-    checkOptions('state.revoke', options);
+  async revoke(lease: number, options: CallOptions = {}, ...surplus: []): Promise<number> {
+    checkOptions('state.revoke', options, surplus);
     return (await this.order({ op: 'revoke', lease }, options)).revision;
   }
 
@@ -273,8 +284,8 @@ export class SwarmState {
    * }
    * ```
    */
-  lock(name: string, options: LockOptions = {}): Promise<HeldLock> {
-    checkOptions('state.lock', options);
+  async lock(name: string, options: LockOptions = {}, ...surplus: []): Promise<HeldLock> {
+    checkOptions('state.lock', options, surplus);
     return this.take(name, 1, options);
   }
 
@@ -295,8 +306,9 @@ export class SwarmState {
     name: string,
     work: (lock: Pick<HeldLock, 'name' | 'fence' | 'lease' | 'signal' | 'leftMs'>) => T | PromiseLike<T>,
     options: LockOptions & { readonly permits?: number | undefined } = {},
+    ...surplus: []
   ): Promise<T> {
-    checkOptions('state.withLock', options);
+    checkOptions('state.withLock', options, surplus);
     if (typeof work !== 'function') throw invalid('work', 'must be a function: call withLock(name, work, options)');
     const lock = await this.take(name, options.permits ?? 1, options);
     try {
@@ -313,8 +325,13 @@ export class SwarmState {
    * Waits until this client wins the election `name`. It works like `lock`, and other clients can read `value` with
    * `holders`.
    */
-  elect(name: string, value: string, options: Omit<LockOptions, 'value'> = {}): Promise<HeldLock> {
-    checkOptions('state.elect', options);
+  async elect(
+    name: string,
+    value: string,
+    options: Omit<LockOptions, 'value'> = {},
+    ...surplus: []
+  ): Promise<HeldLock> {
+    checkOptions('state.elect', options, surplus);
     return this.take(name, 1, { ...copyOptions('state.elect', options), value });
   }
 
@@ -322,8 +339,8 @@ export class SwarmState {
    * Acquires one permit of a lock that up to `permits` callers can hold concurrently. All callers must pass the same
    * `permits`, or the call rejects with `CONFLICT`.
    */
-  semaphore(name: string, permits: number, options: LockOptions = {}): Promise<HeldLock> {
-    checkOptions('state.semaphore', options);
+  async semaphore(name: string, permits: number, options: LockOptions = {}, ...surplus: []): Promise<HeldLock> {
+    checkOptions('state.semaphore', options, surplus);
     return this.take(name, permits, options);
   }
 
@@ -336,14 +353,15 @@ export class SwarmState {
     name: string,
     lease: number,
     options: CallOptions & Pick<LockOptions, 'value'> = {},
+    ...surplus: []
   ): Promise<number | null> {
-    checkOptions('state.acquire', options);
+    checkOptions('state.acquire', options, surplus);
     return (await this.order({ op: 'acquire', name, lease, value: options.value, queue: false }, options)).fence;
   }
 
   /** Reads the holders and waiters of a lock. The read is linearizable. */
-  async holders(name: string, options: CallOptions = {}): Promise<LockState> {
-    checkOptions('state.holders', options);
+  async holders(name: string, options: CallOptions = {}, ...surplus: []): Promise<LockState> {
+    checkOptions('state.holders', options, surplus);
     return (await this.order({ op: 'get_lock', name }, options)).lock;
   }
 
@@ -351,11 +369,13 @@ export class SwarmState {
    * Changes the given limits of the shared state, and resolves with all current limits. The client needs an operator
    * key. Rejects with a TypeError if the client has no genesis.
    */
-  setLimits(
+  async setLimits(
     limits: Partial<Limits>,
     options: CallOptions = {},
+    ...surplus: []
   ): Promise<{ readonly revision: number; readonly limits: Limits }> {
-    checkOptions('state.setLimits', options);
+    checkOptions('state.setLimits', options, surplus);
+    checkObject('limits', limits);
     return this.order({ ...limits, op: 'set_limits' }, options);
   }
 
@@ -366,17 +386,19 @@ export class SwarmState {
    * A restricted client can read these keys only if it is in `writers` or `readers`. Other clients read everything.
    * `readers` requires protocol 4. If you omit it, the namespace keeps its readers.
    */
-  setNamespace(
+  async setNamespace(
     prefix: string,
     writers: readonly string[] | null,
     options: CallOptions & { readonly readers?: readonly string[] | undefined } = {},
+    ...surplus: []
   ): Promise<{ readonly revision: number }> {
-    checkOptions('state.setNamespace', options);
+    checkOptions('state.setNamespace', options, surplus);
     return this.order({ op: 'set_namespace', prefix, writers, readers: options.readers }, options);
   }
 
   /** Ends all watches, leases and locks, as `SwarmClient.close` describes. That method calls this for you. */
-  close(): Promise<void> {
+  close(...surplus: []): Promise<void> {
+    checkSurplus('state.close', surplus);
     this.closing.abort(new SwarmError('the client is closed'));
     return this.leases.close(this.running);
   }

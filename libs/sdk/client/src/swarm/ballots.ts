@@ -5,6 +5,7 @@ import { ballotCastBytes, equalBytes, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import { verifyBallot, type BallotProof } from '../ballots/verify-ballot';
 import { verifyBallotPaper, voteFor, type OpenedPaper } from '../ballots/verify-ballot-paper';
+import { checkJson } from '../json/value-texts';
 import { checkOptions } from '../options/check-options';
 import { NotDecidedError, UnprovenError } from './errors';
 import { call, type LinkOptions, type SwarmLink } from './links/link';
@@ -49,8 +50,9 @@ export class SwarmBallots {
   ) {}
 
   /** Opens a ballot, and resolves with its id. */
-  async open(question: BallotOptions, options: Partial<LinkOptions> = {}): Promise<string> {
-    checkOptions('ballots.open', options);
+  async open(question: BallotOptions, options: Partial<LinkOptions> = {}, ...surplus: []): Promise<string> {
+    checkOptions('ballots.open', options, surplus);
+    checkJson('question', question);
     return (await call(this.link, 'open_ballot', question as RequestOf<'open_ballot'>, options)).ballot;
   }
 
@@ -68,9 +70,12 @@ export class SwarmBallots {
     ballot: string,
     choice: string,
     options: Partial<LinkOptions> & { readonly open?: boolean; readonly reason?: string } = {},
+    ...surplus: []
   ): Promise<void> {
-    checkOptions('ballots.vote', options);
+    checkOptions('ballots.vote', options, surplus);
     const { open = false, reason = '', ...asking } = options;
+    if (typeof reason !== 'string' || !reason.isWellFormed())
+      throw new TypeError('reason: must be a string without unpaired surrogates');
     const { signer } = this.trust;
     const paper = await this.paper(ballot, asking);
     if (paper.terms === undefined && !open)
@@ -101,8 +106,8 @@ export class SwarmBallots {
    * Waits until the ballot ends, verifies its record, and resolves with the result. Rejects with an `UnprovenError` if
    * the record is invalid.
    */
-  async outcome(ballot: string, options: Partial<LinkOptions> = {}): Promise<BallotProof> {
-    checkOptions('ballots.outcome', options);
+  async outcome(ballot: string, options: Partial<LinkOptions> = {}, ...surplus: []): Promise<BallotProof> {
+    checkOptions('ballots.outcome', options, surplus);
     return underAny([options.signal, this.closed], async (signal) => {
       for (let polls = 1; ; polls++) {
         const record = await this.recordOf(ballot, { ...options, signal });

@@ -43,8 +43,8 @@ const openSocket: OpenSocket = (url, protocols) => new WebSocket(url, protocols)
  * const { value } = await swarm.decide({ replicas: 7 });
  * ```
  */
-export function connect(options: BrowserConnectOptions): SwarmClient {
-  checkOptions('browser connect', options);
+export function connect(options: BrowserConnectOptions, ...surplus: []): SwarmClient {
+  checkOptions('browser connect', options, surplus);
   const { servers, pin, privateKey, token } = options;
   const clientId = checkedClientId(options);
   const link = new HttpLink(typeof servers === 'string' ? [servers] : servers, openSocket, token);

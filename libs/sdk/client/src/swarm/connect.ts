@@ -36,8 +36,8 @@ export type { ConnectOptions };
  * await swarm.close();
  * ```
  */
-export async function connect(given: ConnectOptions = {}): Promise<SwarmClient> {
-  checkOptions('connect', given);
+export async function connect(given: ConnectOptions = {}, ...surplus: []): Promise<SwarmClient> {
+  checkOptions('connect', given, surplus);
   checkOptions('connect.brokerFiles', given.brokerFiles);
   const options = resolveOptions(copyOptions('connect', given));
   if ([options.servers ?? [], options.members ?? []].flat().length === 0)

@@ -1,5 +1,5 @@
 import { errorMessage } from '@concordat/protocol';
-import { RefusedRequest } from '../ask-members';
+import { RefusedRequest } from '../refused-request';
 
 /**
  * The base class of the client's errors. A member's error response is a `RefusedRequest`, which does not extend this

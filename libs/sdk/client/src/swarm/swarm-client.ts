@@ -12,7 +12,7 @@ import type { AppModule, SwarmApp, UntypedModule } from '../apps/types';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
 import type { EpochPin } from '../epochs/epoch-pin';
-import { checkOptions } from '../options/check-options';
+import { checkObject, checkOptions, checkSurplus } from '../options/check-options';
 import { noOrchestrator, type SwarmSecurityStatus } from '../protection/security-status';
 import { callLimitsOf } from '../state/channel';
 import type { SwarmState } from '../state/swarm-state';
@@ -23,7 +23,7 @@ import type { SwarmClients } from '../clients/swarm-clients';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { retryOverloads } from './back-off';
 import { SwarmBallots } from './ballots';
-import { parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
+import { checkJson, parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
 import type { Placed } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
 import {
@@ -204,7 +204,8 @@ export class SwarmClient extends Closable {
    * const total = await swarm.app('counter').call('add', { by: 2 });
    * ```
    */
-  app<Module extends AppModule = UntypedModule>(name: string): SwarmApp<Module> {
+  app<Module extends AppModule = UntypedModule>(name: string, ...surplus: []): SwarmApp<Module> {
+    checkSurplus('swarm.app', surplus);
     return this.features.app(name);
   }
 
@@ -219,8 +220,8 @@ export class SwarmClient extends Closable {
    * const proposalId = await swarm.propose({ action: 'scale', replicas: 7 }, { priority: 'high' });
    * ```
    */
-  async propose(value: unknown, options: ProposeOptions = {}): Promise<string> {
-    checkOptions('swarm.propose', options);
+  async propose(value: unknown, options: ProposeOptions = {}, ...surplus: []): Promise<string> {
+    checkOptions('swarm.propose', options, surplus);
     if (this.signed === undefined) return (await this.submitUnsigned(value, options, false)).proposal_id;
     const { outcome, index } = await this.sign(this.signed, value, options, false);
     return idOf(outcome.envelope, index);
@@ -240,8 +241,8 @@ export class SwarmClient extends Closable {
    * const { sequence, value, certificate } = await swarm.decide({ action: 'scale', replicas: 7 });
    * ```
    */
-  async decide(value: unknown, options: ProposeOptions = {}): Promise<Decision> {
-    checkOptions('swarm.decide', options);
+  async decide(value: unknown, options: ProposeOptions = {}, ...surplus: []): Promise<Decision> {
+    checkOptions('swarm.decide', options, surplus);
     const knownEpoch = this.proofs?.epochs.newest.epoch ?? 0;
     const decision = await (this.signed === undefined
       ? this.read(await this.submitUnsigned(value, options, true), options.signal)
@@ -259,8 +260,8 @@ export class SwarmClient extends Closable {
    * Fetches a proposal's decision, and verifies it if the client has a genesis. Rejects with a {@link NotDecidedError}
    * if the proposal is not decided.
    */
-  async decision(proposalId: string, options: Pick<ProposeOptions, 'signal'> = {}): Promise<Decision> {
-    checkOptions('swarm.decision', options);
+  async decision(proposalId: string, options: Pick<ProposeOptions, 'signal'> = {}, ...surplus: []): Promise<Decision> {
+    checkOptions('swarm.decision', options, surplus);
     const { signal } = options;
     return this.decided.some((ids) => ids.has(proposalId))
       ? this.decisionElsewhere(proposalId, { signal })
@@ -282,8 +283,9 @@ export class SwarmClient extends Closable {
    */
   watch(
     options: { readonly after?: number; readonly signal?: AbortSignal } = {},
+    ...surplus: []
   ): AsyncGenerator<WatchedBatch, void, void> {
-    checkOptions('swarm.watch', options);
+    checkOptions('swarm.watch', options, surplus);
     const { after, signal } = options;
     const f = this.proofs?.epochs.newest.f ?? 1;
     return untilAny([signal, this.features.closing], (ended) => followBatches(this.parts.link, after, f, ended));
@@ -299,8 +301,9 @@ export class SwarmClient extends Closable {
   events(
     events: readonly string[],
     options: { readonly name?: string; readonly signal?: AbortSignal } = {},
+    ...surplus: []
   ): AsyncGenerator<LiveFrame, void, void> {
-    checkOptions('swarm.events', options);
+    checkOptions('swarm.events', options, surplus);
     const { name = 'client', signal } = options;
     return untilAny([signal, this.features.closing], (ended) => followEvents(this.parts.link, name, events, ended));
   }
@@ -309,9 +312,12 @@ export class SwarmClient extends Closable {
    * Calls any API operation by name (docs/api.md). The response comes from one member and is not verified. Proposed
    * values in it are `JsonText` objects. Rejects with a TypeError if the transport does not support the operation.
    */
-  call<N extends CallName>(name: N, ...rest: CallArguments<N, Partial<LinkOptions>>): Promise<AnswerOf<N>> {
-    const [request, options] = rest;
-    checkOptions<'swarm.call', Partial<LinkOptions>>('swarm.call', options);
+  async call<N extends CallName>(name: N, ...rest: CallArguments<N, Partial<LinkOptions>>): Promise<AnswerOf<N>> {
+    const [request, options, ...surplus] = rest;
+    checkOptions<'swarm.call', Partial<LinkOptions>>('swarm.call', options, surplus);
+    if (request !== undefined) checkObject('request', request);
+    // A link encodes the bytes of an envelope itself.
+    checkJson('request', { ...request, envelope: undefined });
     return retryOverloads(options?.timeoutMs ?? ANSWER_MS, options?.signal, (leftMs) => {
       const limits = leftMs === undefined ? options : { ...options, timeoutMs: leftMs };
       return call(this.parts.link, name, ...([request, limits] as typeof rest));
@@ -326,8 +332,8 @@ export class SwarmClient extends Closable {
    *
    * Rejects with an UnreachableError if no quorum responds, and with a TypeError if the client has no genesis.
    */
-  async confirmedEpoch(options: CallOptions = {}): Promise<EpochPin> {
-    checkOptions('swarm.confirmedEpoch', options);
+  async confirmedEpoch(options: CallOptions = {}, ...surplus: []): Promise<EpochPin> {
+    checkOptions('swarm.confirmedEpoch', options, surplus);
     if (this.confirmer === undefined || this.proofs === undefined)
       throw new TypeError('confirmedEpoch requires the genesis, from which epochs are verified');
     await this.confirmer.confirmed(callLimitsOf(options));
@@ -336,8 +342,11 @@ export class SwarmClient extends Closable {
   }
 
   /** Fetches the status of the swarm, as reported by one member. */
-  status(options: Partial<LinkOptions> = {}): Promise<AnswerOf<'get_cluster_status'> & AnyFields> {
-    checkOptions('swarm.status', options);
+  async status(
+    options: Partial<LinkOptions> = {},
+    ...surplus: []
+  ): Promise<AnswerOf<'get_cluster_status'> & AnyFields> {
+    checkOptions('swarm.status', options, surplus);
     return this.call('get_cluster_status', {}, linkOptionsOf(options));
   }
 
@@ -351,8 +360,11 @@ export class SwarmClient extends Closable {
    * const { security, consensus } = await swarm.getSwarmSecurityStatus();
    * ```
    */
-  async getSwarmSecurityStatus(options: Pick<ProposeOptions, 'signal'> = {}): Promise<SwarmSecurityStatus> {
-    checkOptions('swarm.getSwarmSecurityStatus', options);
+  async getSwarmSecurityStatus(
+    options: Pick<ProposeOptions, 'signal'> = {},
+    ...surplus: []
+  ): Promise<SwarmSecurityStatus> {
+    checkOptions('swarm.getSwarmSecurityStatus', options, surplus);
     const { signal } = options;
     try {
       return await this.call('get_security_status', {}, { signal, timeoutMs: SECURITY_STATUS_MS });
@@ -364,8 +376,12 @@ export class SwarmClient extends Closable {
   }
 
   /** Fetches one member's explanation of why a proposal is not decided, and what would help. */
-  why(proposalId: string, options: Partial<LinkOptions> = {}): Promise<AnswerOf<'explain_proposal'> & AnyFields> {
-    checkOptions('swarm.why', options);
+  async why(
+    proposalId: string,
+    options: Partial<LinkOptions> = {},
+    ...surplus: []
+  ): Promise<AnswerOf<'explain_proposal'> & AnyFields> {
+    checkOptions('swarm.why', options, surplus);
     return this.call('explain_proposal', { proposal_id: proposalId }, linkOptionsOf(options));
   }
 
@@ -373,14 +389,18 @@ export class SwarmClient extends Closable {
    * Relays a member's signed consensus vote to the other members, for a member that cannot reach the broker (Spec
    * §13.2). To vote on a ticket or in a ballot, use `tickets.vote` or `ballots.vote`.
    */
-  async relayVote(vote: AnyFields, options: Pick<ProposeOptions, keyof CallOptions> = {}): Promise<void> {
-    checkOptions('swarm.relayVote', options);
+  async relayVote(
+    vote: AnyFields,
+    options: Pick<ProposeOptions, keyof CallOptions> = {},
+    ...surplus: []
+  ): Promise<void> {
+    checkOptions('swarm.relayVote', options, surplus);
     await this.ask('vote', vote, options);
   }
 
   /** @deprecated Use {@link SwarmClient.relayVote}. To vote on a ticket or in a ballot, use `tickets.vote` or `ballots.vote`. */
-  vote(vote: AnyFields, options: Pick<ProposeOptions, 'signal'> = {}): Promise<void> {
-    return this.relayVote(vote, options);
+  vote(vote: AnyFields, options: Pick<ProposeOptions, 'signal'> = {}, ...surplus: []): Promise<void> {
+    return this.relayVote(vote, options, ...surplus);
   }
 
   /**
@@ -389,7 +409,8 @@ export class SwarmClient extends Closable {
    * If a function of `withLock` or a ticket's effect is running, the client first aborts the signals of its leases and
    * locks, and waits up to 10 s while it renews them. If a function still runs then, the leases expire instead.
    */
-  close(): Promise<void> {
+  close(...surplus: []): Promise<void> {
+    checkSurplus('swarm.close', surplus);
     return this.features.close(() => {
       this.closed.abort(new SwarmError('the client is closed'));
       return this.parts.link.close();
@@ -408,7 +429,8 @@ export class SwarmClient extends Closable {
   private submitUnsigned(value: unknown, options: ProposeOptions, wait: boolean): Promise<AnswerOf<'propose'>> {
     const { category, priority, signal, timeoutMs } = options;
     const written = new JsonText(proposedText(value));
-    const metadata = options.metadata === undefined ? undefined : new JsonText(proposedText(options.metadata));
+    const metadata =
+      options.metadata === undefined ? undefined : new JsonText(proposedText(options.metadata, 'metadata'));
     return this.unsigned.propose(
       written,
       { category, priority, metadata, timeout_ms: timeoutMs, ...(wait && { wait }) },
@@ -430,7 +452,7 @@ export class SwarmClient extends Closable {
       proposer: '',
       expiresAt: Math.floor((this.parts.link.runtime ?? Date).now() + timeoutMs) as Millis,
       value: utf8.encode(proposedText(value)),
-      metadata: metadata === undefined ? new Uint8Array(0) : utf8.encode(proposedText(metadata)),
+      metadata: metadata === undefined ? new Uint8Array(0) : utf8.encode(proposedText(metadata, 'metadata')),
     };
     return signed.add(request, { wait, timeoutMs, signal, startMs: performance.now() });
   }

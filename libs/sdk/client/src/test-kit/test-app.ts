@@ -2,7 +2,7 @@ import { APP_BOUNDS, type AtRevision, type StateOperation } from '@concordat/sha
 import { appFunctions } from '../apps/app-functions';
 import { SwarmApps } from '../apps/swarm-apps';
 import type { AppModule, UntypedModule } from '../apps/types';
-import { checkOptions } from '../options/check-options';
+import { checkOptions, checkSurplus } from '../options/check-options';
 import { order } from '../state/channel';
 import type { RequestParts } from '../state/protocol-check';
 import { directStore } from './direct-store';
@@ -32,14 +32,16 @@ function checkCode(code: unknown): void {
 export async function testApp<Module extends AppModule = UntypedModule>(
   code: string,
   options: TestAppOptions = {},
+  ...surplus: []
 ): Promise<TestApp<Module>> {
-  checkOptions('testApp', options);
+  checkOptions('testApp', options, surplus);
   const { name = 'test', quiet = false, ...firstTerms } = options;
   const member = new LocalMember((text) => (quiet ? undefined : console.log(text)));
   let quotaBytes: number = APP_BOUNDS.defaultQuotaBytes;
   const store = directStore(member.state, name, () => quotaBytes);
 
-  function appFor<Rules extends AppModule>(caller: string | null): TestApp<Rules> {
+  function appFor<Rules extends AppModule>(caller: string | null, ...extra: []): TestApp<Rules> {
+    checkSurplus('testApp.as', extra);
     if (caller !== null && (typeof caller !== 'string' || !/^[!-~]{1,64}$/.test(caller)))
       throw new TypeError("caller: must be null, or 1 to 64 ASCII characters without spaces, such as 'alice'");
     const parts = partsOf(member, caller);
@@ -57,9 +59,13 @@ export async function testApp<Module extends AppModule = UntypedModule>(
         return member.meter.run;
       },
       as: appFor<Rules>,
-      async deploy<Next extends AppModule>(next: string, terms: TestTerms = {}): Promise<TestApp<Next>> {
+      async deploy<Next extends AppModule>(
+        next: string,
+        terms: TestTerms = {},
+        ...surplus: []
+      ): Promise<TestApp<Next>> {
         checkCode(next);
-        checkOptions('testApp.deploy', terms);
+        checkOptions('testApp.deploy', terms, surplus);
         const all = { ...terms, quotaBytes: terms.quotaBytes ?? quotaBytes, callers: 'anybody' } as const;
         quotaBytes = (await new SwarmApps(parts).deploy(name, next, all)).quota_bytes;
         return appFor(caller);

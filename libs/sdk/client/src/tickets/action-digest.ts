@@ -1,7 +1,8 @@
 import { portableHash } from '@concordat/protocol';
 import { argumentsDigest, canonicalArguments } from '@concordat/shared-state';
+import { checkOptions } from '../options/check-options';
 import { checkedRequest, invalid, StateError } from '../state/state-error';
-import type { TicketAction } from './types';
+import type { TicketAction, TicketRequest, TicketStart } from './types';
 
 const SALT_LENGTH_MIN = 16;
 
@@ -17,11 +18,19 @@ export function argumentsText(value: unknown): string {
   }
 }
 
+/** Throws for an unknown field of an action. */
+export const checkAction = (
+  action: Partial<TicketRequest & TicketStart> | undefined,
+  surplus: readonly unknown[] = [],
+): void => checkOptions('an action', action, surplus);
+
 /**
  * Returns the digest, in hex, that binds a ticket to this action. An approver can compare it with a ticket's `digest`.
  * Throws a {@link StateError} for an invalid action.
  */
-export function actionDigest({ kind, resource = '', arguments: args, salt }: TicketAction): string {
+export function actionDigest(action: TicketAction, ...surplus: []): string {
+  checkAction(action, surplus);
+  const { kind, resource = '', arguments: args, salt } = action;
   if (salt !== undefined && !(typeof salt === 'string' && salt.length >= SALT_LENGTH_MIN && !/\p{Cs}/u.test(salt)))
     throw invalid('salt', `must be text of ${SALT_LENGTH_MIN} characters or more`);
   checkedRequest({ op: 'ask', kind, key: '-', resource });

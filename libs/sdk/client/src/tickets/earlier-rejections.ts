@@ -2,6 +2,7 @@ import { supports } from '@concordat/protocol';
 import { type EarlierRejections, rejectionsAmong, rejectionsQuestion, type Ticket } from '@concordat/shared-state';
 import type { LoopParts } from '../actions/loop-client';
 import { readShared, type TicketLister } from '../actions/shared-reads';
+import { checkSurplus } from '../options/check-options';
 import { type Channel, order } from '../state/channel';
 import { isUnsupported } from '../state/lock-request';
 import type { CallOptions } from '../state/types';
@@ -31,7 +32,9 @@ async function askMembers(
   channel: Channel,
   ticket: Ticket,
   options: CallOptions,
+  ...surplus: []
 ): Promise<EarlierRejections | undefined> {
+  checkSurplus('askMembers', surplus);
   try {
     return (await order(channel, { op: 'equal_tickets', ...rejectionsQuestion(ticket) }, options)).rejections;
   } catch (thrown) {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { appendFile, readdir, readFile, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { discardFile, makeFileAsync, makeFolder, readTrimmed } from '@concordat/files';
+import { checkSurplus } from '../options/check-options';
 import { SwarmError } from '../swarm/errors';
 import { pause } from '../swarm/waiting';
 import { FilePruning } from './file-pruning';
@@ -130,7 +131,8 @@ class TicketFiles {
  * const pay = withTicket(swarm, { kind: 'pay', store }, (payment: Payment) => bank.transfer(payment));
  * ```
  */
-export async function fileStore(path: string): Promise<TicketStore> {
+export async function fileStore(path: string, ...surplus: []): Promise<TicketStore> {
+  checkSurplus('fileStore', surplus);
   const folder = resolve(path);
   await makeFolder(folder);
   const idFile = join(folder, 'store-id');

@@ -1,3 +1,4 @@
+import { checkSurplus } from '../options/check-options';
 import { heartbeatStore } from './heartbeat-store';
 import { keepingSettings } from './postgres-settings';
 import { type PostgresConnection, postgresTable } from './postgres-table';
@@ -26,7 +27,9 @@ export type { PostgresConnection };
  */
 export async function postgresStore<Source extends PostgresConnection>(
   source: Source,
+  ...surplus: []
 ): Promise<TicketStore<Pick<Source, 'query'>> & { readonly withoutTransaction: TicketStore }> {
+  checkSurplus('postgresStore', surplus);
   if (typeof (source as Partial<Source> | null | undefined)?.query !== 'function')
     throw new TypeError('postgresStore requires a Pool or a connected Client of the package pg');
   const table = await postgresTable(source);

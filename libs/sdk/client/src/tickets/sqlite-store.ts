@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { checkSurplus } from '../options/check-options';
 import { pause, TIMEOUT_MS } from '../swarm/waiting';
 import { isTransient } from './database-errors';
 import type { TicketStore } from './ticket-store';
@@ -94,7 +95,11 @@ async function open<Database extends SqliteDatabase>(database: Database): Promis
  * });
  * ```
  */
-export async function sqliteStore<Database extends SqliteDatabase>(database: Database): Promise<TicketStore<Database>> {
+export async function sqliteStore<Database extends SqliteDatabase>(
+  database: Database,
+  ...surplus: []
+): Promise<TicketStore<Database>> {
+  checkSurplus('sqliteStore', surplus);
   if (typeof (database as Partial<Database> | null | undefined)?.prepare !== 'function')
     throw new TypeError('sqliteStore requires an open database of node:sqlite or better-sqlite3');
   const deadlineMs = performance.now() + TIMEOUT_MS;

@@ -1,5 +1,6 @@
 import { portableHash, toHex, utf8Bytes } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
+import { checkSurplus } from '../options/check-options';
 import { StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { onAbort, pause, TIMEOUT_MS, timerMs, unlessAborted } from '../swarm/waiting';
@@ -36,7 +37,12 @@ const underWay = new Map<string, Set<Promise<unknown>>>();
 const markersUnderWay = new Map<string, Marker>();
 
 /** Returns the storage key and the fence under which a ticket store records a started ticket. */
-export function storedGrant(swarmId: string, ticket: Pick<Ticket, 'id'> & Partial<Ticket>): StoredGrant {
+export function storedGrant(
+  swarmId: string,
+  ticket: Pick<Ticket, 'id'> & Partial<Ticket>,
+  ...surplus: []
+): StoredGrant {
+  checkSurplus('storedGrant', surplus);
   const { id, exclusive = false, resource = '', fence } = ticket;
   const swarm = swarmId.slice(0, 32);
   const name = `${swarm}-${toHex(portableHash(utf8Bytes(resource))).slice(0, 32)}`;

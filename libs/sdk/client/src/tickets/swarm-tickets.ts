@@ -25,13 +25,13 @@ import {
 } from '@concordat/shared-state';
 import type { LoopParts } from '../actions/loop-client';
 import { currentPolicy } from '../actions/replaced-approvers';
-import { checkOptions } from '../options/check-options';
+import { checkObject, checkOptions } from '../options/check-options';
 import { callOptionsOf, type Channel, order } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import { RunningWork } from '../state/running-work';
 import { checkedRequest, checkRevision, invalid, stateErrorOf } from '../state/state-error';
 import type { CallOptions } from '../state/types';
-import { actionDigest, argumentsText } from './action-digest';
+import { actionDigest, argumentsText, checkAction } from './action-digest';
 import { awaitApproval } from './await-approval';
 import { earlierRejections } from './earlier-rejections';
 import { fetchReceipt } from './fetch-receipt';
@@ -71,6 +71,8 @@ function equalQuestion(subject: TicketAction | Ticket): Readonly<Record<string, 
 
 function haltName(target: HaltTarget): { readonly scope: HaltScope; readonly name?: string } {
   if (target === 'all') return { scope: 'all' };
+  if (typeof target === 'object')
+    checkOptions<'the target of a halt', { kind?: string; agent?: string }>('the target of a halt', target);
   const { kind, agent } = Object(target) as { readonly kind?: string; readonly agent?: string };
   if ((kind === undefined) === (agent === undefined)) throw invalid('target', "must be 'all', {kind} or {agent}");
   return kind === undefined ? { scope: 'agent', name: agent ?? '' } : { scope: 'kind', name: kind };
@@ -139,8 +141,8 @@ export class SwarmTickets {
    * const ticket = await swarm.tickets.request({ kind: 'pay', key: 'invoice-17', arguments: payment, costMax: 1999 });
    * ```
    */
-  async request(action: TicketRequest, options: CallOptions = {}): Promise<Ticket> {
-    checkOptions('tickets.request', options);
+  async request(action: TicketRequest, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
+    checkOptions('tickets.request', options, surplus);
     checkOptions('the request for a ticket', action);
     const { kind, key, resource, purpose, costMax, lifeMs, again, salt } = action;
     const request = {
@@ -170,8 +172,8 @@ export class SwarmTickets {
    * @throws A {@link StateError} with the code `ARGUMENTS_DROPPED` if the ticket has ended and its large arguments are
    * no longer stored.
    */
-  argumentsOf(ticket: Ticket, options: CallOptions = {}): Promise<string | null> {
-    checkOptions('tickets.argumentsOf', options);
+  async argumentsOf(ticket: Ticket, options: CallOptions = {}, ...surplus: []): Promise<string | null> {
+    checkOptions('tickets.argumentsOf', options, surplus);
     return readArguments(this.channel, ticket, options);
   }
 
@@ -188,19 +190,20 @@ export class SwarmTickets {
    * await pay(ticket, payment);
    * ```
    */
-  async awaitApproval(action: TicketRequest, options: AwaitApprovalOptions = {}): Promise<Ticket> {
-    checkOptions('tickets.awaitApproval', options);
+  async awaitApproval(action: TicketRequest, options: AwaitApprovalOptions = {}, ...surplus: []): Promise<Ticket> {
+    checkOptions('tickets.awaitApproval', options, surplus);
+    checkOptions('the request for a ticket', action);
     return awaitApproval(this, { ...action, arguments: JSON.parse(argumentsText(action.arguments)) }, options);
   }
 
   /** @deprecated Use {@link SwarmTickets.request}. */
-  ask(request: TicketRequest, options: CallOptions = {}): Promise<Ticket> {
-    return this.request(request, options);
+  ask(request: TicketRequest, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
+    return this.request(request, options, ...surplus);
   }
 
   /** Reads a ticket's current state. Rejects with `UNKNOWN_TICKET` if it does not exist. */
-  async get(id: TicketId, options: CallOptions = {}): Promise<Ticket> {
-    checkOptions('tickets.get', options);
+  async get(id: TicketId, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
+    checkOptions('tickets.get', options, surplus);
     return (await order(this.channel, { op: 'get_ticket', ticket: ticketIdOf(id) }, options)).ticket;
   }
 
@@ -208,8 +211,9 @@ export class SwarmTickets {
    * Resolves with the ticket that has this kind and idempotency key, or with null if there is none. From protocol 5 on,
    * the ticket is `partial` if it has shrunk, or is hidden from this client.
    */
-  async find(kind: string, key: string, options: FindTicketOptions = {}): Promise<Ticket | null> {
-    checkOptions('tickets.find', options);
+  async find(kind: string, key: string, options: FindTicketOptions = {}, ...surplus: []): Promise<Ticket | null> {
+    checkOptions('tickets.find', options, surplus);
+    checkAction(options.action);
     const question = { op: 'find_ticket', kind, key } as const;
     const { ticket } = await order(this.channel, question, options);
     const { action } = options;
@@ -231,8 +235,12 @@ export class SwarmTickets {
    * const hasRunBefore = tickets.some(({ state }) => state === 'done');
    * ```
    */
-  async equal(subject: TicketAction | Ticket, options: EqualTicketsOptions = {}): Promise<EqualTickets> {
-    checkOptions('tickets.equal', options);
+  async equal(
+    subject: TicketAction | Ticket,
+    options: EqualTicketsOptions = {},
+    ...surplus: []
+  ): Promise<EqualTickets> {
+    checkOptions('tickets.equal', options, surplus);
     const question = { ...equalQuestion(subject), ignore: options.ignore, by_position: options.byPosition };
     await this.requireProtocol('equalSearch', 'finding equal actions', options);
     // A ticket that ends between two pages can be on both.
@@ -261,8 +269,12 @@ export class SwarmTickets {
    * if (complete && votes.length === 0) await approver.tickets.vote(ticket, true);
    * ```
    */
-  async rejections(ticketOrId: Ticket | TicketId, options: CallOptions = {}): Promise<EarlierRejections> {
-    checkOptions('tickets.rejections', options);
+  async rejections(
+    ticketOrId: Ticket | TicketId,
+    options: CallOptions = {},
+    ...surplus: []
+  ): Promise<EarlierRejections> {
+    checkOptions('tickets.rejections', options, surplus);
     const isWhole = typeof ticketOrId === 'object' && ticketOrId.partial === undefined;
     const id = typeof ticketOrId === 'object' ? ticketOrId.id : ticketOrId;
     return earlierRejections(this, this.channel, isWhole ? ticketOrId : await this.get(id, options), options);
@@ -272,11 +284,13 @@ export class SwarmTickets {
    * Reads one page of tickets, newest first. To receive all later changes, start a watch with the returned `revision`
    * as `after`.
    */
-  list(
+  async list(
     filter: TicketFilter = {},
     options: CallOptions = {},
+    ...surplus: []
   ): Promise<TicketOutcomes['list_tickets'] & { readonly revision: number }> {
-    checkOptions('tickets.list', options);
+    checkOptions('tickets.list', options, surplus);
+    checkObject('filter', filter);
     return order(this.channel, { ...filter, op: 'list_tickets' }, options);
   }
 
@@ -294,8 +308,8 @@ export class SwarmTickets {
    * if (state === 'granted') await pay(ticket, payment);
    * ```
    */
-  async wait(ticketOrId: Ticket | TicketId, options: TicketWaitOptions = {}): Promise<Ticket> {
-    checkOptions('tickets.wait', options);
+  async wait(ticketOrId: Ticket | TicketId, options: TicketWaitOptions = {}, ...surplus: []): Promise<Ticket> {
+    checkOptions('tickets.wait', options, surplus);
     return waitForTicket(this.parts, ticketOrId, options);
   }
 
@@ -303,8 +317,8 @@ export class SwarmTickets {
    * Yields every change of tickets, policies, budgets and halts, exactly once and in order. Ends when `signal` aborts
    * or the client closes. Rejects with `COMPACTED` if the changes are no longer stored.
    */
-  async *watch(options: TicketWatchOptions = {}): AsyncGenerator<TicketChange, void, void> {
-    checkOptions('tickets.watch', options);
+  async *watch(options: TicketWatchOptions = {}, ...surplus: []): AsyncGenerator<TicketChange, void, void> {
+    checkOptions('tickets.watch', options, surplus);
     const { kind, signal } = options;
     checkRevision('after', options.after);
     checkedRequest({ op: 'list_tickets', kind });
@@ -328,14 +342,19 @@ export class SwarmTickets {
     ticket: Pick<Ticket, 'id' | 'digest' | 'cost_max'>,
     approve: boolean,
     options: CallOptions & { readonly reason?: string | undefined } = {},
+    ...surplus: []
   ): Promise<Ticket> {
-    checkOptions('tickets.vote', options);
+    checkOptions('tickets.vote', options, surplus);
     return sendVote(this.channel, ticket, approve, options);
   }
 
   /** Cancels a ticket that has not started, and resolves with it. Only its requester or an operator may do so. */
-  async revoke(id: TicketId, options: CallOptions & { readonly reason?: string | undefined } = {}): Promise<Ticket> {
-    checkOptions('tickets.revoke', options);
+  async revoke(
+    id: TicketId,
+    options: CallOptions & { readonly reason?: string | undefined } = {},
+    ...surplus: []
+  ): Promise<Ticket> {
+    checkOptions('tickets.revoke', options, surplus);
     return (await order(this.channel, { op: 'revoke_ticket', ticket: ticketIdOf(id), reason: options.reason }, options))
       .ticket;
   }
@@ -344,8 +363,9 @@ export class SwarmTickets {
    * Starts a granted ticket as its executor. Most executors should use `withTicket` instead. A repeated start also
    * succeeds, so your store must ensure that the action runs only once.
    */
-  async start(id: TicketId, start: TicketStart, options: CallOptions = {}): Promise<Ticket> {
-    checkOptions('tickets.start', options);
+  async start(id: TicketId, start: TicketStart, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
+    checkOptions('tickets.start', options, surplus);
+    checkOptions('the start of a ticket', start);
     const { kind, resource = '', store, cost } = start;
     const request = {
       op: 'start',
@@ -363,8 +383,8 @@ export class SwarmTickets {
    * Records a ticket's outcome, and resolves with the ticket. The executor calls this, or an operator to settle an
    * `unsure` ticket.
    */
-  async finish(id: TicketId, end: TicketEnd, options: CallOptions = {}): Promise<Ticket> {
-    checkOptions('tickets.finish', options);
+  async finish(id: TicketId, end: TicketEnd, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
+    checkOptions('tickets.finish', options, surplus);
     const { outcome, cost, result, reason } = end;
     const early = end.early === true ? true : undefined;
     if (early) await this.requireProtocol('earlySettlement', 'settling a ticket early', options);
@@ -391,8 +411,9 @@ export class SwarmTickets {
   async receipt(
     ticketOrId: Pick<Ticket, 'id' | 'revision'> | TicketId,
     options: CallOptions = {},
+    ...surplus: []
   ): Promise<TicketReceipt> {
-    checkOptions('tickets.receipt', options);
+    checkOptions('tickets.receipt', options, surplus);
     const { id, revision } =
       typeof ticketOrId !== 'object' ? await this.get(ticketOrId, callOptionsOf(options)) : ticketOrId;
     return fetchReceipt(this.parts, { id, revision }, options);
@@ -413,8 +434,8 @@ export class SwarmTickets {
    * });
    * ```
    */
-  async setPolicy(given: PolicyTerms, options: SetPolicyOptions = {}): Promise<Policy> {
-    checkOptions('tickets.setPolicy', options);
+  async setPolicy(given: PolicyTerms, options: SetPolicyOptions = {}, ...surplus: []): Promise<Policy> {
+    checkOptions('tickets.setPolicy', options, surplus);
     // Members of protocol 6 have another default.
     const terms = withRememberMs(given);
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
@@ -448,8 +469,9 @@ export class SwarmTickets {
     name: string,
     limit: number,
     options: CallOptions & { readonly windowMs?: number | undefined } = {},
+    ...surplus: []
   ): Promise<TicketBudget> {
-    checkOptions('tickets.setBudget', options);
+    checkOptions('tickets.setBudget', options, surplus);
     return (await order(this.channel, { op: 'set_budget', name, limit, window_ms: options.windowMs }, options)).budget;
   }
 
@@ -457,8 +479,8 @@ export class SwarmTickets {
    * Starts a new window of a budget now: `spent` becomes 0, and reservations are kept. Use it when a wrong date keeps
    * the window from ending. Requires an operator key and protocol 5.
    */
-  async restartBudget(name: string, options: CallOptions = {}): Promise<TicketBudget> {
-    checkOptions('tickets.restartBudget', options);
+  async restartBudget(name: string, options: CallOptions = {}, ...surplus: []): Promise<TicketBudget> {
+    checkOptions('tickets.restartBudget', options, surplus);
     await this.requireProtocol('budgetRestarts', 'restarting a budget', options);
     return (await order(this.channel, { op: 'restart_budget', name }, options)).budget;
   }
@@ -466,26 +488,34 @@ export class SwarmTickets {
   /**
    * Blocks requesting and starting the tickets that match `target`, until `resume` is called. Requires an operator key.
    */
-  async halt(target: HaltTarget, options: CallOptions & { readonly reason?: string | undefined } = {}): Promise<Halt> {
-    checkOptions('tickets.halt', options);
+  async halt(
+    target: HaltTarget,
+    options: CallOptions & { readonly reason?: string | undefined } = {},
+    ...surplus: []
+  ): Promise<Halt> {
+    checkOptions('tickets.halt', options, surplus);
     return (await order(this.channel, { op: 'halt', ...haltName(target), reason: options.reason }, options)).halt;
   }
 
   /** Ends a halt. Resolves with false if there was no such halt. Requires an operator key. */
-  async resume(target: HaltTarget, options: CallOptions = {}): Promise<boolean> {
-    checkOptions('tickets.resume', options);
+  async resume(target: HaltTarget, options: CallOptions = {}, ...surplus: []): Promise<boolean> {
+    checkOptions('tickets.resume', options, surplus);
     return (await order(this.channel, { op: 'resume', ...haltName(target) }, options)).resumed;
   }
 
   /** Reads a policy, by default its newest version. */
-  async policy(name: string, options: CallOptions & { readonly version?: number | undefined } = {}): Promise<Policy> {
-    checkOptions('tickets.policy', options);
+  async policy(
+    name: string,
+    options: CallOptions & { readonly version?: number | undefined } = {},
+    ...surplus: []
+  ): Promise<Policy> {
+    checkOptions('tickets.policy', options, surplus);
     return (await order(this.channel, { op: 'get_policy', name, version: options.version }, options)).policy;
   }
 
   /** Reads the newest version of every policy. */
-  async policies(options: CallOptions = {}): Promise<readonly Policy[]> {
-    checkOptions('tickets.policies', options);
+  async policies(options: CallOptions = {}, ...surplus: []): Promise<readonly Policy[]> {
+    checkOptions('tickets.policies', options, surplus);
     for (const all: Policy[] = []; ;) {
       const { policies, more } = await order(this.channel, { op: 'list_policies', after: all.at(-1)?.name }, options);
       all.push(...policies);
@@ -494,14 +524,14 @@ export class SwarmTickets {
   }
 
   /** Reads all budgets, with their spent and reserved amounts. */
-  async budgets(options: CallOptions = {}): Promise<readonly TicketBudget[]> {
-    checkOptions('tickets.budgets', options);
+  async budgets(options: CallOptions = {}, ...surplus: []): Promise<readonly TicketBudget[]> {
+    checkOptions('tickets.budgets', options, surplus);
     return (await order(this.channel, { op: 'list_budgets' }, options)).budgets;
   }
 
   /** Reads all active halts. */
-  async halts(options: CallOptions = {}): Promise<readonly Halt[]> {
-    checkOptions('tickets.halts', options);
+  async halts(options: CallOptions = {}, ...surplus: []): Promise<readonly Halt[]> {
+    checkOptions('tickets.halts', options, surplus);
     return (await order(this.channel, { op: 'list_halts' }, options)).halts;
   }
 

@@ -1,3 +1,4 @@
+import { checkSurplus } from '../options/check-options';
 import { invalid } from '../state/state-error';
 
 /** A ticket's id as a number, or as decimal text, which is how it arrives from a URL, a command line or a model. */
@@ -11,5 +12,7 @@ export function ticketIdOf(id: TicketId): number {
 }
 
 /** Returns the link that opens a ticket on the live page at `pageUrl`, which is usually a member's address. */
-export const ticketLink = (pageUrl: string, id: TicketId): string =>
-  `${pageUrl.replace(/\/*(#.*)?$/, '')}/#ticket=${ticketIdOf(id)}`;
+export const ticketLink = (pageUrl: string, id: TicketId, ...surplus: []): string => {
+  checkSurplus('ticketLink', surplus);
+  return `${pageUrl.replace(/\/*(#.*)?$/, '')}/#ticket=${ticketIdOf(id)}`;
+};

@@ -11,7 +11,8 @@ beforeEach(() => void (scene = new TicketScene()));
 
 async function started(key: string, fields: Partial<TicketRequest> = {}): Promise<Ticket> {
   const { id } = await scene.ask({ ...ACTION, key, costMax: 0, ...fields });
-  return scene.payer.tickets.start(id, { ...ACTION, ...fields, store: 'disk' });
+  const { kind, resource, arguments: args, salt } = { ...ACTION, ...fields };
+  return scene.payer.tickets.start(id, { kind, resource, arguments: args, salt, store: 'disk' });
 }
 
 const done = async (key: string) => scene.payer.tickets.finish((await started(key)).id, { outcome: 'done' });

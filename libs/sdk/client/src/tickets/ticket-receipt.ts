@@ -10,6 +10,7 @@ import {
 import { provenEpochs, type AcrossEpochs } from '../epochs/epoch-chain';
 import { CertificateError, Fields } from '../json/json-fields';
 import { namedEpoch } from '../epochs/named-epoch';
+import { checkOptions } from '../options/check-options';
 import { must, verdictOf, type DecisionRefusal } from '../verdict';
 import type { VerifierPrimitives } from '../verifier';
 
@@ -124,7 +125,11 @@ export const verifyReceipt = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): ProvenTicket | DecisionRefusal => verdictOf(() => proveTicket(receipt, genesis, primitives, across));
+  ...surplus: []
+): ProvenTicket | DecisionRefusal => {
+  checkOptions('verifyReceipt', across, surplus);
+  return verdictOf(() => proveTicket(receipt, genesis, primitives, across));
+};
 
 /**
  * Returns the reason why a ticket does not permit this action now, or undefined if it does. Throws a RangeError if the
@@ -170,8 +175,11 @@ export const verifyGrant = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   across: AcrossEpochs = {},
-): ProvenTicket | DecisionRefusal =>
-  verdictOf(() => {
+  ...surplus: []
+): ProvenTicket | DecisionRefusal => {
+  checkOptions('verifyGrant', across, surplus);
+  checkOptions('verifyGrant.action', action);
+  return verdictOf(() => {
     const epochs = provenEpochs(genesis, primitives, across);
     const proven = proveTicket(receipt, genesis, primitives, { epochs });
     must(proven.epoch === epochs.newest.epoch, `the receipt is from epoch ${proven.epoch}, which has ended`);
@@ -185,3 +193,4 @@ export const verifyGrant = (
     must(reason === undefined, reason ?? '');
     return proven;
   });
+};

@@ -1,3 +1,4 @@
+import { checkSurplus } from '../options/check-options';
 import { SwarmError } from '../swarm/errors';
 import { classifyingFailure } from './own-failures';
 import { parseRecord } from './record-check';
@@ -204,8 +205,12 @@ const storeIn = <Transaction>(table: TicketTable<Transaction>, marksBegun: boole
  * });
  * ```
  */
-export const transactionStore = <Transaction>(table: TicketTable<Transaction>): TicketStore<Transaction> =>
-  storeIn<Transaction>(
+export const transactionStore = <Transaction>(
+  table: TicketTable<Transaction>,
+  ...surplus: []
+): TicketStore<Transaction> => {
+  checkSurplus('transactionStore', surplus);
+  return storeIn<Transaction>(
     {
       id: table.id,
       transaction: keptApart<Transaction>(table.id, (work) => table.transaction(work)),
@@ -214,6 +219,7 @@ export const transactionStore = <Transaction>(table: TicketTable<Transaction>): 
     },
     false,
   );
+};
 
 /** Makes each transaction on the built-in table `concordat_tickets` check the store's id in the row ID_KEY. */
 export function checkingId<Transaction>(table: TicketTable<Transaction>): TicketTable<Transaction> {

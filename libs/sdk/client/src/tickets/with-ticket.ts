@@ -366,12 +366,13 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
   { tickets }: { readonly tickets: SwarmTickets },
   config: WithTicketOptions<Arguments, Transaction, Result>,
   effect: Effect<Arguments, Result, Transaction>,
+  ...surplus: []
 ): TicketedCall<Arguments, Result> {
-  checkOptions('withTicket', config);
+  checkOptions('withTicket', config, surplus);
   const call = ticketedCall(tickets, config, effect);
   const { running, closed } = tickets.loopParts;
-  return (ticket, args, options) => {
-    checkOptions('a function of withTicket', options);
+  return async (ticket, args, options, ...surplus: []) => {
+    checkOptions('a function of withTicket', options, surplus);
     return running.run(closed, () => call(ticket, args, options));
   };
 }

@@ -1,5 +1,6 @@
 import { nativeHash } from '@concordat/crypto';
 import { isId, swarmId } from '@concordat/protocol';
+import { checkOptions } from '../../options/check-options';
 import type { OpenSocket } from '../live-frames';
 import type { Trust } from '../trust';
 import { accessIdentityOf, type TrustOptions } from '../trust-of';
@@ -32,7 +33,9 @@ type Transport = (ca: string | undefined) => { readonly fetch: FetchText; readon
 
 function checkedMembers(members: readonly MemberEndpoint[]): MemberEndpoint[] {
   const seen = new Set<string>();
-  return members.map(({ nodeId, url: text, ca }) => {
+  return members.map((member) => {
+    checkOptions('connect.members', member);
+    const { nodeId, url: text, ca } = member;
     if (typeof nodeId !== 'string' || !isId(nodeId) || typeof text !== 'string')
       throw new TypeError('members: each needs a url, and a nodeId that matches [A-Za-z0-9_-]{1,63}');
     const url = memberAddress(withTlsFor(ca, text));
