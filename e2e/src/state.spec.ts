@@ -155,7 +155,9 @@ describe('the key-value and lock store of a running swarm', () => {
     let atLeast = 0;
     for (const key of keys) atLeast = await state.put(key, key.repeat(20));
     const keysAt = async (url: string): Promise<string[]> =>
-      (await (await stateOf({ servers: url })).list('kept/', { atLeast })).entries.map(({ value }) => value.slice(-8));
+      (await (await stateOf({ servers: url })).list('kept/', { read: 'any', atLeast })).entries.map(({ value }) =>
+        value.slice(-8),
+      );
     away.start();
     expect(await keysAt(away.url)).toEqual(keys);
     expect(await metric(away, 'consensus_snapshots_installed_total')).toBeGreaterThan(0);

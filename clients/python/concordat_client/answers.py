@@ -59,7 +59,8 @@ class Decision(TypedDict):
 
     `value_text` is the exact JSON text that was proposed, and `decided_value` is that text parsed. `value_is_exact`
     is False if parsing lost information, such as digits or duplicate keys. If the proposed bytes are not JSON,
-    `value_text` is None and `decided_value` is {"$base64url": ...}.
+    `value_text` is None and `decided_value` is {"$base64url": ...}. `duration_ms`, `votes_received` and
+    `byzantine_detected` are diagnostics from one member.
     """
 
     proposal_id: str
@@ -85,12 +86,18 @@ class Outcome(TypedDict):
     value_is_exact: bool
 
 
-class Batch(TypedDict):
-    """An executed batch. Pass its `cursor` to `watch(after=cursor)` to resume with the next batch."""
+class _Unverified(TypedDict, total=False):
+    view: int
+
+
+class Batch(_Unverified):
+    """An executed batch. Pass its `cursor` to `watch(after=cursor)` to resume with the next batch.
+
+    Only an unverified watch has `view`: honest members can decide one batch in different views.
+    """
 
     cursor: int
     sequence: int
-    view: int
     digest: str
     log_time: int
     decisions: list[Outcome]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import importlib
-from collections.abc import AsyncIterator
+from collections.abc import AsyncGenerator
 from typing import Any, NoReturn
 
 from .addresses import bearer_protocol
@@ -52,7 +52,7 @@ async def _open(websockets: Any, members: Members, path: str) -> tuple[str, Any]
     ]
 
 
-async def frames_of(members: Members, path: str) -> AsyncIterator[dict[str, Any]]:
+async def frames_of(members: Members, path: str) -> AsyncGenerator[dict[str, Any], None]:
     """Yields the frames of one connection, until the connection ends or the client is closed."""
     try:
         websockets = importlib.import_module("websockets")

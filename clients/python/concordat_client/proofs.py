@@ -52,10 +52,12 @@ class Proofs:
         must(
             answer["certificate"]["proposal_id"] == answer["proposal_id"], "the certificate belongs to another proposal"
         )
-        return with_value(answer, value)
+        return with_value({**answer, "view": answer["certificate"]["view"]}, value)
 
     def decision(self, proposal_id: str) -> Decision:
-        answer = self._members.call("get_proposal", {"proposal_id": proposal_id})
+        return self.checked_for(proposal_id, self._members.call("get_proposal", {"proposal_id": proposal_id}))
+
+    def checked_for(self, proposal_id: str, answer: Json) -> Decision:
         with well_formed("the response"):
             # A Byzantine member could return a valid certificate of another proposal.
             must(

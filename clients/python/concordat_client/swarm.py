@@ -322,21 +322,25 @@ class Swarm:
         # This client may have received the decision from another member, so the current member may be lagging.
         if proposal_id in self._recent.copy():
             return self._proofs.executed_decision(proposal_id)
-        return self._proofs.decision(proposal_id)
+        if not self._genesis:
+            return self._proofs.decision(proposal_id)
+        return self._session.log.decision(proposal_id)
 
     def watch(self, after: int | None = None) -> Iterator[Batch]:
         """Yields every executed batch after the cursor `after`, in order. By default it starts with the next batch.
 
-        The batches come from one member and are not verified: use `decision` for a certificate. The watch survives
-        member failures, and ends when the client is closed.
+        With a genesis, f + 1 members have signed each batch with its outcomes. The watch survives member failures, and
+        ends when the client is closed. Raises SwarmError with the code FUTURE_CURSOR if the swarm has not reached
+        `after`, or DECISIONS_GONE if too few members still store the next batch.
 
         Example:
             for batch in swarm.watch():
                 print([each["value"] for each in batch["decisions"]])
         """
-        return until_closed(self._members.closed, self._batches(after))
+        batches = self._session.log.follow(after) if self._genesis else self._reported_batches(after)
+        return until_closed(self._members.closed, batches)
 
-    def _batches(self, after: int | None) -> Iterator[Batch]:
+    def _reported_batches(self, after: int | None) -> Iterator[Batch]:
         cursor = self.call("follow_decisions", after=2**53 - 1, timeout=5)["executed"] if after is None else after
         gone = future = 0
         while True:
@@ -345,10 +349,9 @@ class Swarm:
             except (SwarmError, VerificationError) as failed:
                 if isinstance(failed, SwarmError):
                     gone += failed.code == "DECISIONS_GONE"  # Other members may still have these decisions.
-                    # Byzantine members can return a false FUTURE_CURSOR, so raise it only after f + 2 such responses in
-                    # a row.
+                    # A faulty member can return a false FUTURE_CURSOR, so raise it only after three in a row.
                     future = future + 1 if failed.code == "FUTURE_CURSOR" else 0
-                    may_be_reached = 0 < future < (self._genesis["f"] if self._genesis else 1) + 2
+                    may_be_reached = 0 < future < 3
                     if not failed.is_retryable and not 0 < gone < 8 and not may_be_reached:
                         raise
                 self._members.avoid(self._members.last_asked)
@@ -395,12 +398,20 @@ class Swarm:
         """Yields WebSocket events until the connection ends or the client is closed. Requires the package `websockets`.
 
         `agent` is a name for this subscriber, and `events` selects the event types. `after` is the cursor to resume
-        from.
+        from. With a genesis, `decided` events are verified like the batches of `watch`.
         """
         # Imported here, because importing asyncio would slow the start of every program that does not use events.
         from .frames import frames_of
+        from .verified_events import verified_events
 
-        query = {"events": ",".join(events), **({} if after is None else {"after": after})}
-        path = f"/ws/{agent}?{urllib.parse.urlencode(query)}"
-        async for frame in frames_of(self._members, path):
-            yield frame
+        types = list(events)
+        query = {"events": ",".join(types), **({} if after is None or self._genesis else {"after": after})}
+        frames = frames_of(self._members, f"/ws/{agent}?{urllib.parse.urlencode(query)}")
+        if self._genesis:
+            # An empty list selects the default events, which include `decided`.
+            frames = verified_events(self._session, frames, not types or "decided" in types, after)
+        try:
+            async for frame in frames:
+                yield frame
+        finally:
+            await frames.aclose()

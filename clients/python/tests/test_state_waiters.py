@@ -242,7 +242,7 @@ class FutureRevisions(unittest.TestCase):
         for refusal in SwarmError(400, "FUTURE_REVISION", ""), SwarmError(503, "BEHIND", ""):
             swarm = self.swarm_of(refusal)
             with self.subTest(refusal.code):
-                self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9)
+                self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9, read="any")
                 self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9, read="latest")
                 self.assertRaisesRegex(StateError, "^FUTURE_REVISION", next, swarm.tickets.watch(after=9))
 

@@ -59,7 +59,7 @@ export const STATE_CLIENT = [
   mutant(
     'client-watch-starves',
     'A watcher switches to another member if its current member stays behind.',
-    [WATCH, 'answer.revision < reachable', 'false'],
+    ['state/checked-polls', 'this.endOf(page) < reachable', 'false'],
     [WATCH],
   ),
   mutant(

@@ -35,7 +35,15 @@ import { type NodeApi } from './node-api';
 import { reachRevision, VERDICT_MS } from './reached';
 import { leaving, poolFull, refusalOf } from './refusals';
 import { checkNamedReader, checkWatch, forbidden, type ReaderId } from './scoped-reads';
-import { behind, checkedRequest, checkProtocol, compactedError, notAttested, notExecuted } from './state-refusals';
+import {
+  behind,
+  checkedRequest,
+  checkProtocol,
+  compactedError,
+  notAMember,
+  notAttested,
+  notExecuted,
+} from './state-refusals';
 
 /** The maximum size as JSON of the changes in one response. The rest of a broker's message is for the signatures. */
 const CHANGES_BYTES_MAX = BROKER_PAYLOAD_BYTES - 64 * 1024;
@@ -162,8 +170,7 @@ export class AttestedApi {
 
   private sign(question: Question, answer: unknown): Attestation {
     const attestation = this.member.shared.attesters.attest(question, answer);
-    if (attestation === undefined)
-      throw new ApiError(503, 'NOT_A_MEMBER', 'this node is not currently a member of the swarm');
+    if (attestation === undefined) throw notAMember();
     return attestation;
   }
 
@@ -192,6 +199,8 @@ export class AttestedApi {
 
   private async answerTo(question: Question): Promise<unknown> {
     const { shared } = this.member;
+    if ('log' in question)
+      throw new ApiError(400, 'INVALID_FIELD', 'question: send a question about the log over HTTP or NATS');
     if ('envelope' in question) {
       await this.until(() => shared.resultsOf(question.envelope) !== undefined);
       const results = shared.resultsOf(question.envelope);

@@ -3,6 +3,7 @@ import { epochChainToJson } from '@concordat/client/internal';
 import { type Digest, type Epoch } from '@concordat/protocol';
 import { type Handlers } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
+import { AttestedLog } from './attested-log';
 import { DecisionsApi } from './decisions-api';
 import { NodeApi } from './node-api';
 import { type PastDecisions } from './past-decisions';
@@ -13,7 +14,8 @@ import { clusterStatusAnswer, healthAnswer } from './status-answers';
 /** Returns the handlers for proposals, the shared state, the status and the epochs. The test swarm serves them too. */
 export function clientHandlers(member: MemberPort, past?: PastDecisions) {
   const proposals = new NodeApi(member);
-  const decisions = new DecisionsApi(member, past);
+  const log = new AttestedLog(member, new DecisionsApi(member, past), proposals);
+  const state = stateHandlers(member, proposals);
   const { load } = member;
   return {
     propose: (request, { header }) => proposals.propose(request, header('traceparent')),
@@ -21,10 +23,12 @@ export function clientHandlers(member: MemberPort, past?: PastDecisions) {
     submit_envelope: ({ envelope, wait, certificate }) => proposals.submit(envelope, wait, certificate),
     get_proposal: ({ proposal_id: id }) => load.fromDisk(() => proposals.consensus(id)),
     explain_proposal: ({ proposal_id: id }) => load.fromDisk(() => proposals.why(id)),
-    get_history: (request) => proposals.history(request),
-    follow_decisions: (request) => decisions.read(request),
+    get_history: (request) => log.history(request),
+    follow_decisions: (request) => log.follow(request),
 
-    ...stateHandlers(member, proposals),
+    ...state,
+    attest_state: (request, call) =>
+      'log' in request.question ? log.attest(request.question) : state.attest_state(request, call),
 
     get_health: (_, { http }) => {
       const answer = healthAnswer(member);

@@ -23,6 +23,7 @@ import { type DiagnosticsPort, type KeysPort, type LogPort, type OrderingPort } 
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
 import { ChangeChecks, mayChangeTable } from './change-checks';
+import { withoutGaps } from './past-decisions';
 import { checkCapacity, proposed, requestsIn, submitted, WAIT_SLACK_MS } from './proposed';
 import { checkCursor } from './reached';
 import { poolFull, prunedProposal, unauthorised, unknownProposal } from './refusals';
@@ -232,7 +233,7 @@ export class NodeApi {
   }
 
   /** Returns the latest decisions in a scope, newest first, and statistics over all decisions. */
-  async history({ limit, cursor, scope }: InputOf<'get_history'>): Promise<AnswerOf<'get_history'>> {
+  async history({ limit, cursor, scope, oldest }: InputOf<'get_history'>): Promise<AnswerOf<'get_history'>> {
     const { decisions } = this.member;
     const sums = historySums(decisions.statistics);
     const from = cursor === undefined ? undefined : parseCursor(cursor);
@@ -241,7 +242,8 @@ export class NodeApi {
       ...{ requestsMax: limit, valueBytesMax: HISTORY_VALUE_BYTES_MAX, blocksMax: HISTORY_BLOCKS_MAX },
       without: LEFT_OUT[scope],
     };
-    const page = await this.member.load.fromDisk(() => readHistory(decisions, from, bounds));
+    const source = oldest === undefined ? decisions : withoutGaps(decisions, oldest);
+    const page = await this.member.load.fromDisk(() => readHistory(source, from, bounds));
     const { byzantine } = this.member.swarm();
     return {
       ...sums,

@@ -1,6 +1,7 @@
 import { type DecisionRecord } from '@concordat/records';
 import { LongWork } from '@concordat/service';
 import { type LogPort, type StatusPort } from '../member/member-port';
+import { behind } from './state-refusals';
 
 /** Read access to stored decisions for watchers. */
 export interface PastDecisions {
@@ -30,3 +31,18 @@ export function pastDecisions(
     bounds: () => member.state(),
   };
 }
+
+type Recent = Pick<LogPort['decisions'], 'recent'>;
+
+/**
+ * Returns a view of the log from the sequence `oldest` on, which is equal at all members. It rejects with BEHIND where
+ * the store would skip decisions that this member lacks.
+ */
+export const withoutGaps = (decisions: Recent, oldest: number): Recent => ({
+  async recent(_, before = Infinity) {
+    if (before <= oldest) return [];
+    const [record] = await decisions.recent(1, before);
+    if (record?.sequence !== before - 1) throw behind(`this member does not have the batch ${before - 1}`);
+    return [record];
+  },
+});

@@ -110,3 +110,7 @@ export const compactedError = (after: number, { usage: { compacted } }: StateVie
 /** Returns a 503 error for a result that fewer than f + 1 members have signed. */
 export const notAttested = (): ApiError =>
   new ApiError(503, 'NOT_ATTESTED', 'too few members signed the result: retry the request');
+
+/** Returns a 503 error for a request to sign at a node that has no key in the current epoch. */
+export const notAMember = (): ApiError =>
+  new ApiError(503, 'NOT_A_MEMBER', 'this node is not currently a member of the swarm');

@@ -2,7 +2,15 @@ import { askMembers } from '@concordat/client';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { type Bus } from '@concordat/nats';
 import { type Committee, type MemberIndex, type NodeId, supports, toBase64Url } from '@concordat/protocol';
-import { type Attestation, attestedBytes, attesterOf, type Question } from '@concordat/shared-state';
+import {
+  type Attestation,
+  type AttestedBounds,
+  type BoundsQuestion,
+  type LogBounds,
+  attestedBytes,
+  attesterOf,
+  type Question,
+} from '@concordat/shared-state';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskForGroup, ATTEST_WAIT_MS, AttestationGroups } from './attestation-groups';
 
@@ -151,6 +159,37 @@ export class Attesters {
         void responding.then((response) => take(node, response, true));
       }
       askSome(Math.max(0, committee.f + 1 - signed.size - open.size));
+    });
+  }
+
+  /**
+   * Collects the signed bounds of 2f + 1 voting members, which need not be equal. `own` resolves with this member's.
+   * Resolves with undefined if too few members sign.
+   */
+  gatherBounds(
+    question: BoundsQuestion,
+    own: Promise<LogBounds>,
+  ): Promise<{ readonly epoch: number; readonly bounds: readonly AttestedBounds[] } | undefined> {
+    const committee = this.ports.committee();
+    const basis = { committee, verify: verifierPrimitives(committee.table.signatureScheme).verifySignature };
+    const responses = [
+      own.then((bounds) => ({ ...bounds, ...this.attest(question, bounds) })),
+      ...this.othersInOrder(committee).map((node) => this.ports.ask(node, question)),
+    ];
+    const signed = new Map<MemberIndex, AttestedBounds>();
+    return new Promise((resolve) => {
+      const take = (response: unknown): void => {
+        if (signed.size > 2 * committee.f) return;
+        const { executed, oldest, node_id, signature } = response as AttestedBounds;
+        const bytes = attestedBytes(nativeHash, this.ports.identity.swarmId, question, { executed, oldest });
+        const member = attesterOf(basis, bytes, response);
+        if (member === undefined || !committee.isVoter(member) || ![executed, oldest].every(Number.isSafeInteger))
+          return;
+        signed.set(member, { node_id, signature, executed, oldest });
+        if (signed.size > 2 * committee.f) resolve({ epoch: committee.epoch, bounds: [...signed.values()] });
+      };
+      // `take` throws for a malformed response, which then counts like a missing one.
+      void Promise.allSettled(responses.map((response) => response.then(take))).then(() => resolve(undefined));
     });
   }
 

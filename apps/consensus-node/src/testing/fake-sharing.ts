@@ -125,6 +125,7 @@ export class FakeSharing {
   }
 
   private truthOf(question: Question): unknown {
+    if ('log' in question) throw new Error('these peers have no log');
     if ('envelope' in question) return this.member.resultsOf(question.envelope);
     return 'ticket' in question ? this.state.tickets.registry.get(question.ticket) : this.state.changes(question);
   }

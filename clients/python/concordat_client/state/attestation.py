@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ..answers import Json
 from ..ed25519 import signed_by
 from ..encoding import H, unbase64
@@ -24,16 +26,21 @@ def check_attested(epochs: Epochs, response: Json, question: Json, answer: objec
     check_attested_in(epochs.newest(response["epoch"]), response, question, answer)
 
 
-def check_attested_in(epoch: Epoch, response: Json, question: Json, answer: object) -> None:
-    must(len(response["attestations"]) <= len(epoch.names), "more attestations than members")
-    signed_bytes, needed = attested_bytes(epoch.swarm_id, question, answer), epoch.table["f"] + 1
+def attesters_of(epoch: Epoch, attestations: Iterable[Json], question: Json, answer: object) -> set[str]:
+    """Returns the voting members whose signatures on the answer are valid."""
+    signed_bytes = attested_bytes(epoch.swarm_id, question, answer)
     voters = [member["node_id"] for member in epoch.table["members"] if not member.get("isolated")]
-    signers = {
+    return {
         one["node_id"]
-        for one in response["attestations"]
+        for one in attestations
         if one["node_id"] in voters
         and signed_by(epoch.key_of(one["node_id"]), signed_bytes, unbase64(one["signature"]))
     }
+
+
+def check_attested_in(epoch: Epoch, response: Json, question: Json, answer: object) -> None:
+    must(len(response["attestations"]) <= len(epoch.names), "more attestations than members")
+    signers, needed = attesters_of(epoch, response["attestations"], question, answer), epoch.table["f"] + 1
     must(
         len(signers) >= needed,
         "the signatures do not match the content, or some are missing: "

@@ -58,8 +58,7 @@ class State:
         `read` selects the consistency. "latest" is linearizable. "any" trusts one member and may be stale. "proven"
         verifies one member's Merkle proof against the last stable checkpoint, and adds `proof` to the result.
 
-        `at_least` is the oldest acceptable revision. `read` defaults to "any" if `at_least` is given, and otherwise
-        to "latest".
+        `at_least` is the oldest acceptable revision. The default of `read` is "latest".
 
         Example:
             entry = swarm.state.get("config/model")["entry"]
@@ -323,6 +322,6 @@ def _level(read: str | None, at_least: int | None, *further: str) -> str:
     if at_least is not None:
         check_integer("at_least", at_least)
     if read is None:
-        return "latest" if at_least is None else "any"
+        return "latest"
     check_choice("read", read, "latest", "any", *further)
     return read

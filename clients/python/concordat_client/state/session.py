@@ -36,6 +36,7 @@ from .requests import check_seconds
 from .signed import SMALLEST_READ, SignedRequests
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
 from .unsigned import UnsignedRequests
+from .verified_log import VerifiedLog
 from .waiters import Hint, Waiters
 
 T = TypeVar("T")
@@ -70,6 +71,7 @@ class Session:
             if genesis
             else UnsignedRequests(members, turns)
         )
+        self.log = VerifiedLog(members, proofs, self._confirmer, turns)
         request_lifetime = genesis["request_lifetime_max_ms"] / 1000 if genesis else math.inf
         self.id = self._requests.id
         self.has_temporary_key = bool(genesis) and not (key and is_key_given)

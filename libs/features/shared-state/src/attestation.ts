@@ -11,12 +11,14 @@ import {
 } from '@concordat/protocol';
 import { bytesOf, type Basis } from './callers';
 import type { WatchQuestion } from './history';
+import type { LogQuestion } from './log-attestation';
 
 /**
- * Identifies the data that an attestation covers: the results of an envelope, the changes that a watch returns, or one
- * revision of a ticket.
+ * Identifies the data that an attestation covers: the results of an envelope, the changes that a watch returns, one
+ * revision of a ticket, or a part of the log.
  */
-export type Question = { readonly envelope: string } | (WatchQuestion & { readonly through: number }) | TicketQuestion;
+export type Question =
+  { readonly envelope: string } | (WatchQuestion & { readonly through: number }) | TicketQuestion | LogQuestion;
 
 /** Identifies a ticket as it was after the change at `revision`. */
 interface TicketQuestion {

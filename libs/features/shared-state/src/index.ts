@@ -1,4 +1,14 @@
 export { type Attestation, attestedBytes, attesterOf, isAttested, type Question } from './attestation';
+export {
+  attestedBatch,
+  type AttestedBounds,
+  attestedHistory,
+  type AttestedValue,
+  type BoundsQuestion,
+  type HistoryQuestion,
+  type LogBounds,
+  type LogQuestion,
+} from './log-attestation';
 export { answerBytes, CALLER_COST_MAX, FIRST_CALLS } from './work-limit';
 export { type Delegation, delegationBytes } from '@concordat/protocol';
 export { type Basis, Callers } from './callers';

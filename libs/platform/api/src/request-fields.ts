@@ -5,6 +5,7 @@ import {
   isShallowJson,
   JSON_DEPTH_MAX,
   JsonText,
+  parseCursor,
   parseProposalId,
 } from '@concordat/protocol';
 import { z } from 'zod';
@@ -41,6 +42,14 @@ export const isProposalId = (text: string): boolean => parseProposalId(text) !==
 export const ofProposal = fields({
   proposal_id: anyText.refine(isProposalId, 'must be <node>:<view>:<n> or <client>:<nonce>'),
 });
+
+/** The fields that select a page of the history. */
+export const historyPage = {
+  limit: integer(1, 100),
+  cursor: anyText.refine((input) => parseCursor(input) !== undefined, 'must be the next_cursor of an earlier response'),
+  scope: oneOf(['proposals', 'requests', 'all']),
+  oldest: integer(1),
+};
 
 function refused(context: z.RefinementCtx, message: string): never {
   context.addIssue({ code: 'custom', message });

@@ -33,7 +33,7 @@ const positionOf = ({ block, envelopeIndex, requestIndex }: SettledRequest): His
 
 /** Reads one page of decided requests, newest first, block by block. Throws if the store fails. */
 export async function readHistory(
-  decisions: DecisionsView,
+  decisions: Pick<DecisionsView, 'recent'>,
   from: HistoryCursor | undefined,
   bounds: HistoryBounds,
 ): Promise<HistoryPage> {

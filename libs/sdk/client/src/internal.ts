@@ -101,3 +101,4 @@ export { checkObject, checkSurplus } from './options/check-options';
 export { disposal } from './swarm/disposal';
 export { KEY_TAKEN } from './tickets/ticket-store';
 export { noOrchestrator } from './protection/security-status';
+export { withHistory } from './swarm/read-history';

@@ -180,6 +180,7 @@ describe('proposal and status commands', () => {
       duration          3.5 ms
       proven Byzantine  none
       certificate       save it with --cert FILE
+      verified          no, because the swarm's genesis is not known: pass it with --genesis
       "
     `);
   });

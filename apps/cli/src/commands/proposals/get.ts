@@ -1,11 +1,13 @@
 import { EXIT, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { proposalIdText } from '../../arguments/options';
+import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
-import { serverOption, type ServerOptions, type Session } from '../../session';
+import { serverOption, type Session } from '../../session';
 import { describeProposal, writeCertificate } from './proposal-text';
+import { genesisIfKnown, reachOfMembers, verifiedState, type VerifyingOptions } from './verified-proposals';
 
-interface GetOptions extends ServerOptions {
+interface GetOptions extends VerifyingOptions {
   readonly cert?: string;
   readonly compact?: boolean;
 }
@@ -24,18 +26,24 @@ export function registerGet(program: Command, session: Session): void {
       "with --cert: use one swarm signature instead of the members' signatures (see `concordat audit swarm-key`)",
     )
     .addOption(serverOption())
+    .addOption(genesisOption())
     .action(
       session.action(async (id: string, options: GetOptions) => {
         const api = apiOf(options, session);
         if (options.compact === true && options.cert === undefined)
           throw usageError('--compact requires --cert, which names the certificate file.');
-        const found = await api.call('get_proposal', { proposal_id: id });
+        const genesis = genesisIfKnown(options, session);
+        const reported = await api.call('get_proposal', { proposal_id: id });
+        const found =
+          genesis === undefined
+            ? reported
+            : await verifiedState(id, reported, genesis, reachOfMembers(options, session));
         const isCompact = options.compact === true && found.status === 'decided';
         const state = isCompact
           ? { ...found, certificate: await api.call('get_compact_certificate', { proposal_id: id }) }
           : found;
         if (options.cert !== undefined) writeCertificate(options.cert, state, session.output);
-        session.output.result(state, () => describeProposal(state, options.cert));
+        session.output.result(state, () => describeProposal(state, options.cert, genesis !== undefined));
         return state.status === 'decided' ? EXIT.done : EXIT.no;
       }),
     );

@@ -1,4 +1,5 @@
 import { type AnswerOf } from '@concordat/api';
+import { withHistory } from '@concordat/client/internal';
 import { ORDINARY_CATEGORIES } from '@concordat/protocol';
 import {
   cellText,
@@ -12,13 +13,23 @@ import {
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
+import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
-import { serverOption, type ServerOptions, type Session } from '../../session';
+import { serverOption, type Session } from '../../session';
+import { toCliError } from '../../state/connection';
+import { UNVERIFIED } from './proposal-text';
+import { genesisIfKnown, reachOfMembers, type VerifyingOptions } from './verified-proposals';
 
-interface HistoryOptions extends ServerOptions {
+interface HistoryOptions extends VerifyingOptions {
   readonly limit: number;
   readonly cursor?: string;
   readonly all?: boolean;
+}
+
+interface PageRequest {
+  readonly scope: 'all' | 'proposals';
+  readonly limit: number;
+  readonly cursor: string | undefined;
 }
 
 /**
@@ -31,15 +42,25 @@ const SEARCH_MS = 5_000;
 export function registerHistory(program: Command, session: Session): void {
   program
     .command('history')
-    .description('List the most recently decided proposals.')
+    .description(
+      "List the most recently decided proposals. Views, votes, durations and totals are one member's report.",
+    )
     .option('--limit <n>', 'maximum number of decisions to list', integer(1, 100), 10)
     .option('--cursor <cursor>', 'continue an earlier listing, from its next_cursor')
     .option('--all', "also list membership changes, ballots and the swarm's internal requests")
     .addOption(serverOption())
+    .addOption(genesisOption())
     .action(
       session.action(async (options: HistoryOptions) => {
-        const history = await latest(apiOf(options, session), options);
-        session.output.result(history, () => describeHistory(history, options.all === true));
+        const genesis = genesisIfKnown(options, session);
+        const history = await (genesis === undefined
+          ? latest((request) => pageOf(apiOf(options, session), request), options)
+          : withHistory(genesis, reachOfMembers(options, session), (log) =>
+              latest((request) => log.history(request), options),
+            ).catch((thrown: unknown) => {
+              throw toCliError(thrown);
+            }));
+        session.output.result(history, () => describeHistory(history, options.all === true, genesis !== undefined));
         return EXIT.done;
       }),
     );
@@ -49,24 +70,22 @@ export function registerHistory(program: Command, session: Session): void {
  * Fetches up to `limit` decisions. A member examines a limited number of decisions per request and may return fewer
  * than requested, so several requests may be needed.
  */
-async function latest(api: HttpApi, { limit, cursor, all }: HistoryOptions): Promise<AnswerOf<'get_history'>> {
+async function latest(
+  read: (request: PageRequest) => Promise<AnswerOf<'get_history'>>,
+  { limit, cursor, all }: HistoryOptions,
+): Promise<AnswerOf<'get_history'>> {
   const scope = all === true ? 'all' : 'proposals';
   const endMs = performance.now() + SEARCH_MS;
-  let page = await pageOf(api, scope, limit, cursor);
+  let page = await read({ scope, limit, cursor });
   const found = [...page.recent_decisions];
   while (typeof page.next_cursor === 'string' && found.length < limit && performance.now() < endMs) {
-    page = await pageOf(api, scope, limit - found.length, page.next_cursor);
+    page = await read({ scope, limit: limit - found.length, cursor: page.next_cursor });
     found.push(...page.recent_decisions);
   }
   return { ...page, recent_decisions: found };
 }
 
-async function pageOf(
-  api: HttpApi,
-  scope: 'all' | 'proposals',
-  limit: number,
-  cursor?: string,
-): Promise<AnswerOf<'get_history'>> {
+async function pageOf(api: HttpApi, { scope, limit, cursor }: PageRequest): Promise<AnswerOf<'get_history'>> {
   try {
     return await api.call('get_history', { limit, cursor, scope });
   } catch (thrown) {
@@ -82,7 +101,7 @@ async function pageOf(
 
 const proposed: ReadonlySet<string> = new Set(ORDINARY_CATEGORIES);
 
-function describeHistory(history: AnswerOf<'get_history'>, all: boolean): string {
+function describeHistory(history: AnswerOf<'get_history'>, all: boolean, isVerified: boolean): string {
   const { recent_decisions: rows, total_decisions: total } = history;
   const decisions =
     rows.length === 0
@@ -105,6 +124,7 @@ function describeHistory(history: AnswerOf<'get_history'>, all: boolean): string
     ['success rate', typeof rate === 'number' ? `${Number((rate * 100).toFixed(1))} %` : undefined],
     ['average duration', typeof averageMs === 'number' ? `${averageMs.toFixed(1)} ms` : undefined],
     ['next page', typeof history.next_cursor === 'string' ? `--cursor ${history.next_cursor}` : undefined],
+    ['verified', isVerified ? undefined : UNVERIFIED],
   ]);
   return `${decisions}\n${fields}`;
 }

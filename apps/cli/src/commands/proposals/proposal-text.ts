@@ -2,11 +2,18 @@ import { CliError, EXIT, inSignedOrder, messageOf, renderFields, type ProposalSt
 import { type Output } from '../../output/output';
 import { writeJsonOutput } from '../../output/output-file';
 
+/** Shown with a response that only one member has reported. */
+export const UNVERIFIED = "no, because the swarm's genesis is not known: pass it with --genesis";
+
 /**
  * Formats a proposal's state. The certificate is not printed; `certificateFile` is the file to which it was written, if
  * any.
  */
-export function describeProposal(state: ProposalState, certificateFile?: string): string {
+export function describeProposal(
+  state: ProposalState,
+  certificateFile: string | undefined,
+  isVerified: boolean,
+): string {
   const unsaved = state.certificate === undefined ? undefined : 'save it with --cert FILE';
   const saved = state.status === 'decided' ? certificateFile : undefined;
   return renderFields([
@@ -23,6 +30,7 @@ export function describeProposal(state: ProposalState, certificateFile?: string)
     ['approved in', state.approved_in],
     ['proven Byzantine', state.byzantine_detected],
     ['certificate', saved ?? unsaved],
+    ['verified', isVerified ? undefined : UNVERIFIED],
   ]);
 }
 

@@ -5,12 +5,14 @@ import { Option, type Command } from 'commander';
 import { jsonOrText, subjectToken } from '../../arguments/options';
 import { timeoutOption } from '../../arguments/renamed-option';
 import { NoMemberError } from '../../contexts/member-failover';
+import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
 import { checkOutput } from '../../output/output-file';
-import { serverOption, type ServerOptions, type Session } from '../../session';
+import { serverOption, type Session } from '../../session';
 import { describeProposal, writeCertificate } from './proposal-text';
+import { genesisIfKnown, verifiedDecision, type VerifyingOptions } from './verified-proposals';
 
-interface ProposeOptions extends ServerOptions {
+interface ProposeOptions extends VerifyingOptions {
   readonly category?: (typeof CLIENT_CATEGORIES)[number];
   readonly priority?: Priority;
   readonly proposer?: string;
@@ -60,7 +62,8 @@ const proposalOptions = (command: Command): Command =>
     )
     .option('--unanimous', 'require approval by every member, and wait for the result')
     .option('--cert <file>', 'wait for the decision, and write its certificate to this file')
-    .addOption(serverOption());
+    .addOption(serverOption())
+    .addOption(genesisOption());
 
 async function propose(value: string, options: ProposeOptions, session: Session): Promise<ExitCode> {
   if (options.cert !== undefined) checkOutput(options.cert);
@@ -68,7 +71,7 @@ async function propose(value: string, options: ProposeOptions, session: Session)
     return await proposeThroughMember(value, options, session);
   } catch (thrown) {
     const { context } = session.target;
-    const { proposer, unanimous, cert, server: _, ...terms } = options;
+    const { proposer, unanimous, cert, server: _, genesis: _genesis, ...terms } = options;
     const isOwnMemberDown =
       thrown instanceof NoMemberError && thrown.failures.some(({ code }) => code === 'OTHER_PARTY');
     // Only a member records a proposer's name, or asks all members for their approval.
@@ -77,7 +80,7 @@ async function propose(value: string, options: ProposeOptions, session: Session)
     const wait = options.wait === true || cert !== undefined;
     const state = await proposeSigned(jsonOrText(value), { ...terms, wait }, context, session);
     if (cert !== undefined) writeCertificate(cert, state, session.output);
-    session.output.result(state, () => describeProposal(state, cert));
+    session.output.result(state, () => describeProposal(state, cert, true));
     return EXIT.done;
   }
 }
@@ -106,13 +109,18 @@ async function proposeThroughMember(value: string, options: ProposeOptions, sess
     );
     return EXIT.done;
   }
+  const genesis = genesisIfKnown(options, session);
   const progress = session.output.progress('waiting for the decision');
   // Without `--timeout`, the member applies its default proposal timeout, but the CLI waits for the longest timeout
   // that the API allows. Waiting only for the default timeout would not be enough: members reject a proposal that lacks
   // unanimous approval some seconds after its timeout, and later still in larger swarms.
   const timeoutMs = (options.timeoutMs ?? TIMEOUT_MS.max) + ANSWER_MS;
-  const state = await api.decide(body, { timeoutMs }).finally(() => progress.stop());
+  const reported = await api.decide(body, { timeoutMs }).finally(() => progress.stop());
+  const state =
+    genesis === undefined || reported.status !== 'decided'
+      ? reported
+      : await verifiedDecision(reported, body.value, genesis, options, session);
   if (options.cert !== undefined) writeCertificate(options.cert, state, session.output);
-  session.output.result(state, () => describeProposal(state, options.cert));
+  session.output.result(state, () => describeProposal(state, options.cert, genesis !== undefined));
   return state.status === 'decided' ? EXIT.done : EXIT.no;
 }

@@ -36,11 +36,7 @@ const readOptions = (command: Command, levels: readonly string[]): Command =>
           levels,
         ),
       )
-      .option(
-        '--at-least <revision>',
-        'read this revision or a newer one; with this option, --read defaults to "any"',
-        count,
-      ),
+      .option('--at-least <revision>', 'read this revision or a newer one', count),
   );
 
 /** Registers `concordat state get`, `list` and `watch`. */

@@ -5,7 +5,6 @@ import {
   JsonText,
   METADATA_BYTES_MAX,
   OUTCOME_NAMES,
-  parseCursor,
   PRIORITIES,
   VALUE_BYTES_MAX,
 } from '@concordat/protocol';
@@ -33,11 +32,12 @@ import {
 import { NOT_KNOWN, NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import {
-  anyText,
   asOrdered,
   bytes,
   fields,
   flag,
+  hexDigest,
+  historyPage,
   id,
   integer,
   limit,
@@ -45,6 +45,7 @@ import {
   oneOf,
   timeout,
 } from '../request-fields';
+import { attestation } from './state-fields';
 
 /** The maximum number of requests that may wait for a decision concurrently. Waiting requests use memory but no CPU. */
 const WAITING_MAX = 8_192;
@@ -218,10 +219,10 @@ const why = z.object({
   what_would_help: texts,
 });
 
-const cursor = anyText.refine(
-  (input) => parseCursor(input) !== undefined,
-  'must be the next_cursor of an earlier response',
-);
+const signed = {
+  epoch: added('0.7.0', whole, 'Only in a signed response: the epoch of the signers.'),
+  attestations: added('0.7.0', z.array(attestation), 'The signatures of f + 1 members (specification, 14.7).'),
+};
 const history = z.object({
   total_decisions: whole,
   success_rate: ratio
@@ -233,6 +234,7 @@ const history = z.object({
     .describe('The number of decisions in each of the latest views that had any.'),
   recent_decisions: z.array(z.object({ ...decision, category: text, vote_count: whole, timestamp })),
   next_cursor: text.nullable().describe('Pass this as `cursor` to get older decisions. Null on the last page.'),
+  ...signed,
 });
 
 const outcome = { proposal_id: text, status: openEnum(['decided', 'expired', 'rejected']), category: text };
@@ -248,6 +250,12 @@ const batches = z.object({
   cursor: whole.describe('Pass this as `after` in the next request.'),
   executed: whole.describe('The last sequence that this member has executed.'),
   batches: z.array(batch),
+  ...signed,
+  bounds: added(
+    '0.7.0',
+    z.array(z.object({ ...attestation.shape, executed: whole, oldest: whole })),
+    'Only with `nonce`: the signed bounds of the logs of 2f + 1 members (specification, 14.7).',
+  ),
 });
 
 export const PROPOSALS = topic('Proposals', ['member'], {
@@ -336,13 +344,16 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     http: 'GET /api/v1/history',
     verb: 'history',
     request: fields({
-      limit: integer(1, 100).default(10),
-      cursor: cursor.optional().describe('The `next_cursor` of an earlier response.'),
-      scope: oneOf(['proposals', 'requests', 'all']).default('requests').describe('Specification, 13.2. Since 0.2.0.'),
+      limit: historyPage.limit.default(10),
+      cursor: historyPage.cursor.optional().describe('The `next_cursor` of an earlier response.'),
+      scope: historyPage.scope.default('requests').describe('Specification, 13.2. Since 0.2.0.'),
+      oldest: historyPage.oldest
+        .optional()
+        .describe('With `cursor`: the history ends at this sequence, and f + 1 members sign the page. Since 0.7.0.'),
     }),
     example: { limit: 5 },
     answer: named('History', history),
-    errors: ['FUTURE_CURSOR'],
+    errors: ['FUTURE_CURSOR', 'BEHIND', 'NOT_ATTESTED'],
   },
   follow_decisions: {
     summary: 'Returns the executed batches after a cursor, in log order.',
@@ -361,10 +372,12 @@ export const PROPOSALS = topic('Proposals', ['member'], {
       wait_ms: integer(0, 25_000)
         .default(0)
         .describe('How long to wait for a new batch if there is none, in milliseconds.'),
+      attest: flag.describe('If true, f + 1 members sign the batches. Since 0.7.0.'),
+      nonce: hexDigest.optional().describe('Returns `bounds` instead of batches, signed with this nonce. Since 0.7.0.'),
     }),
     example: { after: 0, wait_ms: 2_000 },
     answer: named('Batches', batches),
-    errors: ['DECISIONS_GONE', 'FUTURE_CURSOR', 'POOL_FULL', 'LEAVING'],
+    errors: ['DECISIONS_GONE', 'FUTURE_CURSOR', 'NOT_ATTESTED', 'POOL_FULL', 'LEAVING'],
     waits: true,
   },
 });

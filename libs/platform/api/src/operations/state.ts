@@ -3,7 +3,18 @@ import { z } from 'zod';
 import { added, base64url, certified, named, specified, text, texts, unchecked, whole, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
-import { anyText, bytes, fields, flag, hexDigest, integer, limit, oneOf, timeout } from '../request-fields';
+import {
+  anyText,
+  bytes,
+  fields,
+  flag,
+  hexDigest,
+  historyPage,
+  integer,
+  limit,
+  oneOf,
+  timeout,
+} from '../request-fields';
 import {
   atLeast,
   atRevision,
@@ -426,7 +437,7 @@ export const STATE = topic('Shared state', ['member'], {
   attest_state: {
     ...read,
     summary:
-      "Returns this member's signature on the results of an envelope, the changes of a watch, or a ticket. Members call this on each other.",
+      "Returns this member's signature on the results of an envelope, the changes of a watch, a ticket, or a part of the log. Members call this on each other.",
     http: 'POST /api/v1/state/attest',
     verb: 'state.attest',
     internal: true,
@@ -438,13 +449,20 @@ export const STATE = topic('Shared state', ['member'], {
           fields({ envelope: hexDigest }),
           fields({ of, prefix, after: revision, through: revision, reader }),
           fields({ ticket: integer(1), revision }),
+          fields({ log: z.literal('batches'), after: integer(0), through: integer(0) }),
+          fields({ log: z.literal('history'), ...historyPage }),
+          fields({ log: z.literal('bounds'), nonce: hexDigest, after: integer(0) }),
         ],
-        'must be {envelope}, {of, prefix, after, through} or {ticket, revision}',
+        'must be {envelope}, {of, prefix, after, through}, {ticket, revision} or {log, ...}',
       ),
     }),
     example: { question: { of: 'keys', prefix: '', after: 0, through: 0 } },
-    answer: attestation,
-    errors: ['BEHIND', 'COMPACTED', 'NOT_A_MEMBER', 'POOL_FULL'],
+    answer: z.object({
+      ...attestation.shape,
+      executed: added('0.7.0', whole, 'Only for the bounds of the log: the last executed sequence.'),
+      oldest: added('0.7.0', whole, 'Only for the bounds of the log: the first stored sequence.'),
+    }),
+    errors: ['BEHIND', 'COMPACTED', 'FUTURE_CURSOR', 'NOT_A_MEMBER', 'POOL_FULL'],
     idempotent: true,
   },
   attest_results: {

@@ -5,7 +5,8 @@ import { TRY_MS } from '../swarm/submitter';
 import { pause, PAUSE_MS, unlessAborted } from '../swarm/waiting';
 import { type Channel, type Outcome, callLimitsOf } from './channel';
 import { hasCode } from './state-error';
-import { changesAfter, pageAfter, WATCH_WAIT_MS } from './watch';
+import { WATCH_WAIT_MS } from './checked-polls';
+import { changesAfter, pageAfter } from './watch';
 
 /** A lease that waits in the queue of a lock. */
 export interface QueuedLease {

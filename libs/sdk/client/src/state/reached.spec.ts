@@ -22,7 +22,7 @@ describe("a client's handling of revisions and log positions that members say ar
   const calls: [string, (revision: number) => Promise<unknown>][] = [
     ['a watch', (after) => client.state.watch('k', { after }).next()],
     ['a request for the history of key changes', (after) => client.state.changes('k', after)],
-    ['a read from one member', (atLeast) => client.state.get('k1', { atLeast })],
+    ['a read from one member', (atLeast) => client.state.get('k1', { read: 'any', atLeast })],
     ['a read with a Merkle proof', (atLeast) => client.state.get('k1', { read: 'proven', atLeast })],
     ['a linearizable read', (atLeast) => client.state.get('k1', { read: 'latest', atLeast })],
     ['a linearizable list', (atLeast) => client.state.list('k', { read: 'latest', atLeast })],
@@ -65,13 +65,13 @@ describe("a client's handling of revisions and log positions that members say ar
     expect(await settled(next)).toMatchObject({ value: { key: 'k2' } });
   });
 
-  it('a watch of decisions fails only after f + 2 consecutive responses say that its start position does not exist yet', async () => {
+  it('an unverified watch of decisions fails only after three consecutive responses say that its start position does not exist yet', async () => {
     const future = (): Promise<never> => Promise.reject(new RefusedRequest(400, 'FUTURE_CURSOR', 'not reached'));
     const away = (): Promise<never> => Promise.reject(new UnreachableError('no answer'));
     const batch = (): Promise<object> => Promise.resolve({ executed: 8, batches: [{ cursor: 8, decisions: [] }] });
     const answers = [future, future, away, future, batch, future, future, future];
     link.all(() => (answers.shift() ?? batch)());
-    const batches = client.watch({ after: 7 });
+    const batches = new SwarmClient({ link }).watch({ after: 7 });
     expect(await settled(batches.next())).toMatchObject({ value: { cursor: 8 } });
     await expect(settled(batches.next())).rejects.toMatchObject({ code: 'FUTURE_CURSOR' });
     expect(answers).toEqual([]);

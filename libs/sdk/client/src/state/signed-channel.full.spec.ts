@@ -223,7 +223,10 @@ describe('a key-value client that signs requests and verifies responses', () => 
   it('ignores a response that is older than the requested minimum revision', async () => {
     await settled(state.put('a', '1'));
     link.conduct[0] = () => Promise.resolve({ revision: 0, entry: null });
-    expect(await settled(state.get('a', { atLeast: 1 }))).toMatchObject({ revision: 1, entry: { value: '1' } });
+    expect(await settled(state.get('a', { read: 'any', atLeast: 1 }))).toMatchObject({
+      revision: 1,
+      entry: { value: '1' },
+    });
   });
 
   describe('read with a Merkle proof', () => {

@@ -7,6 +7,7 @@ import {
   type Digest,
   type Envelope,
   equalBytes,
+  type MemberIndex,
   merged,
   type Millis,
   type Request,
@@ -20,6 +21,7 @@ import {
 import {
   type AtRevision,
   attestedBytes,
+  attesterOf,
   type Changes,
   encodeStateRequest,
   requestBytesMax,
@@ -402,24 +404,36 @@ export class SignedChannel implements Channel {
     }
   }
 
-  /**
-   * Verifies a response's signatures, then waits until a quorum has confirmed that the signers' epoch is still current.
-   * The epoch is checked after the response arrives, so the check also covers a long-delayed response. If the
-   * signatures are invalid, the call fails without waiting.
-   */
-  private async checkAttested(
+  /** Rejects with an UnprovenError unless f + 1 members of a confirmed epoch have signed the answer. */
+  checkAttested(
     question: Question,
     answer: unknown,
     signed: Signed,
     limits: CallLimits,
     own?: OwnEnvelope,
   ): Promise<void> {
+    return this.inConfirmedEpoch(signed.epoch, () => this.checkSignatures(question, answer, signed), limits, own);
+  }
+
+  /**
+   * Verifies a response's signatures with `check`, then waits until a quorum has confirmed that the signers' epoch is
+   * still current. The epoch is checked after the response arrives, so the check also covers a long-delayed response.
+   * If the signatures are invalid, the call fails without waiting.
+   */
+  async inConfirmedEpoch<T>(epoch: unknown, check: () => T, limits: CallLimits, own?: OwnEnvelope): Promise<T> {
     const { proofs } = this.parts;
-    await proofs.reach(signed.epoch);
+    await proofs.reach(epoch);
     const checkedBy = proofs.epochs.newest;
-    this.checkSignatures(question, answer, signed);
+    const checked = check();
     await this.confirmer.confirmed(limits, own);
-    if (proofs.epochs.newest !== checkedBy) this.checkSignatures(question, answer, signed);
+    return proofs.epochs.newest !== checkedBy ? check() : checked;
+  }
+
+  /** Returns the member of the newest epoch that has signed an answer, or undefined if the signature is invalid. */
+  attesterOf(question: Question, answer: unknown, attestation: unknown): MemberIndex | undefined {
+    const { hash, verifySignature: verify } = this.parts.trust.primitives;
+    const basis = { committee: this.parts.proofs.epochs.newest, verify };
+    return attesterOf(basis, attestedBytes(hash, this.swarmId, question, answer), attestation);
   }
 
   /**

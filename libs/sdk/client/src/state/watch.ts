@@ -4,31 +4,17 @@ import { type AskingOptions, call, type RaceRule, UNVERIFIED } from '../swarm/li
 import { TRY_MS } from '../swarm/submitter';
 import { onAbort, unlessAborted } from '../swarm/waiting';
 import { type Channel, callLimitsOf } from './channel';
+import { CheckedPolls, WATCH_WAIT_MS } from './checked-polls';
 import { type CallLimits } from './members';
 import { RevisionCheck } from './reached';
 import { asStateError } from './unsigned-channel';
 
-/**
- * The duration of a watch's long poll: how long a member waits for a change before it responds. It is short because
- * NATS does not report a member that crashes during the request, so only a timeout reveals the crash.
- */
-export const WATCH_WAIT_MS = 2_000;
-
 /** A waiting member is slow only if another member has changes to report. */
 const SIGNED_POLL: RaceRule<unknown> = { kind: 'poll', counts: (answer) => (answer as Changes).changes.length > 0 };
 
-/**
- * One watcher's position in the history of changes.
- *
- * Signatures prove that a response is complete up to its revision, but not that this revision is the latest. A
- * Byzantine member could therefore serve stale responses forever. To detect that, the cursor regularly queries a second
- * member, and switches members if the current member is behind the second.
- */
+/** One watcher's position in the history of changes. */
 class Cursor {
-  /** The highest revision that a second member has reported. */
-  private reachable = 0;
-  private crossChecks = 0;
-  private crossCheckedMs = performance.now();
+  private readonly polls: CheckedPolls<Changes>;
   private readonly revisionCheck: RevisionCheck;
   /**
    * True while no response has had a revision greater than the initial `after`. This suggests that the swarm may not
@@ -42,6 +28,7 @@ class Cursor {
     private question: WatchQuestion,
     private readonly signal: AbortSignal,
   ) {
+    this.polls = new CheckedPolls(channel.members.link, signal, ({ revision }) => revision);
     this.revisionCheck = new RevisionCheck(channel);
   }
 
@@ -49,40 +36,20 @@ class Cursor {
    * Resolves with the next changes, or with none if the poll times out. Retries without limit while no member responds.
    */
   async next(): Promise<readonly Change[]> {
-    const { members } = this.channel;
+    const { channel, question } = this;
     const race = this.channel.id === undefined ? undefined : SIGNED_POLL;
     const failover = { race, signal: this.signal, startMs: 0, timeoutMs: Infinity, tryMs: WATCH_WAIT_MS + TRY_MS };
     const { revision, changes } = await this.revisionCheck.withFailover(
       this.question.after,
       failover,
-      async (options, suspect) => {
-        if (options.address !== undefined) return this.crossCheck(options);
-        if (this.isStuck === true && this.channel.id === undefined) suspect();
-        const [{ reachable }, startMs, switchMember] = [this, performance.now(), members.link.leaver?.()];
-        // Ignore a failure. The next check goes to a different member.
-        if (startMs - this.crossCheckedMs >= WATCH_WAIT_MS / 2)
-          this.crossCheck({ aside: this.crossChecks++, timeoutMs: TRY_MS, signal: this.signal }).catch(() => undefined);
-        const answer = await this.ask(WATCH_WAIT_MS, options);
-        if (answer.revision < reachable) switchMember?.();
-        if (answer.revision <= this.question.after && performance.now() - startMs < WATCH_WAIT_MS / 2)
-          throw new UnreachableError('a member ended the long poll too early, although it had no changes to report');
-        return answer;
+      (options, suspect) => {
+        if (this.isStuck === true && channel.id === undefined) suspect();
+        return this.polls.poll(question.after, options, (waitMs, each) => askMember(channel, question, waitMs, each));
       },
     );
     this.isStuck = this.isStuck !== false && revision <= this.question.after;
     this.question = { ...this.question, after: revision };
     return changes;
-  }
-
-  private async crossCheck(options: AskingOptions): Promise<Changes> {
-    this.crossCheckedMs = performance.now();
-    const answer = await this.ask(0, options);
-    this.reachable = Math.max(this.reachable, answer.revision);
-    return answer;
-  }
-
-  private ask(waitMs: number, options: AskingOptions): Promise<Changes> {
-    return askMember(this.channel, this.question, waitMs, options);
   }
 }
 

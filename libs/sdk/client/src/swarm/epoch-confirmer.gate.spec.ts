@@ -8,6 +8,7 @@ import { verifyDecision } from '../decisions/verify-decision';
 import { CONFIRMATION_MS } from './epoch-confirmer';
 import { UnprovenError, UnreachableError } from './errors';
 import type { SwarmClient } from './swarm-client';
+import { VerifiedLog } from './verified-log';
 
 const FORGED = [{ revision: 99, entry: null }];
 const BRIEFLY = { timeoutMs: 2_000 };
@@ -236,6 +237,7 @@ describe('a configured (pinned) minimum membership epoch', () => {
 
   it('makes a client reject decisions of earlier epochs', async () => {
     link.epoch = 1;
+    jest.spyOn(VerifiedLog.prototype, 'checkOutcome').mockResolvedValue();
     const certificate = HISTORY.decision(0);
     link.all(() => Promise.resolve({ status: 'decided', proposal_id: certificate.proposal_id, certificate }));
     expect(await settled(client.decision(certificate.proposal_id))).toMatchObject({ certificate });

@@ -3,6 +3,7 @@ import { RefusedRequest } from '../ask-members';
 import { settled } from '../testing/fake-time';
 import { HISTORY } from '../testing/state-link';
 import { SwarmClient } from './swarm-client';
+import { VerifiedLog } from './verified-log';
 
 type Response = (after: number) => unknown;
 
@@ -17,6 +18,7 @@ let certificate: ReturnType<typeof HISTORY.decision>;
 
 beforeEach(() => {
   jest.useFakeTimers();
+  jest.spyOn(VerifiedLog.prototype, 'checkOutcome').mockResolvedValue();
   const ask = async (_: string, { after }: { after?: number }): Promise<unknown> =>
     after === undefined
       ? { status: 'decided', proposal_id: certificate.proposal_id, certificate }

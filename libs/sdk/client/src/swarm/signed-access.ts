@@ -6,6 +6,7 @@ import { call, type SwarmLink } from './links/link';
 import { Proofs } from './proofs';
 import { Submitter } from './submitter';
 import type { Trust } from './trust';
+import { VerifiedLog } from './verified-log';
 
 export { sendVote } from '../tickets/send-vote';
 
@@ -15,6 +16,7 @@ export interface SignedAccess {
   readonly submitter: Submitter;
   readonly nonces: Nonces;
   readonly confirmer: EpochConfirmer;
+  readonly log: VerifiedLog;
   readonly stateParts: TicketParts;
 }
 
@@ -25,5 +27,5 @@ export function createSignedAccess(link: SwarmLink, trust: Trust, closed: AbortS
   const nonces = noncesFrom(Date.now());
   const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed });
   const stateParts = { channel, closed, checks: { trust, proofs } };
-  return { proofs, submitter, nonces, confirmer: channel.confirmer, stateParts };
+  return { proofs, submitter, nonces, confirmer: channel.confirmer, log: new VerifiedLog(channel, proofs), stateParts };
 }

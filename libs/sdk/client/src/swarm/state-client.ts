@@ -19,7 +19,8 @@ export type StateClient = Pick<
   'state' | 'tickets' | 'changes' | 'clients' | 'apps' | 'app' | 'confirmedEpoch' | 'call' | 'close'
 >;
 
-const noSocket: OpenSocket = () => {
+/** Stands in for the WebSocket of a client that follows no live events. */
+export const noSocket: OpenSocket = () => {
   throw new TypeError('a StateClient does not follow live events');
 };
 

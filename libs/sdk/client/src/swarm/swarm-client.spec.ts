@@ -241,12 +241,14 @@ describe('the consensus client', () => {
     expect(seen).toEqual([2, 3, 4, 5, 6]);
   });
 
-  it('moves a watch to the next member if one skips batches or no longer stores them', async () => {
+  it('moves an unverified watch to the next member if one skips batches or no longer stores them', async () => {
     const gone = new RefusedRequest(410, 'DECISIONS_GONE', 'ask another');
     const { client, link } = scene();
     for (let n = 0; n < 4; n++) await client.propose(n);
     const honest = link.batches.splice(0);
-    link.batches.push(...honest.slice(0, 2), { cursor: 9e15, decisions: [] }, ...honest.slice(3));
+    const skipping = { cursor: 9e15, sequence: 9e15, view: 0, digest: '', log_time: 0, decisions: [] };
+    const watcher = new SwarmClient({ link });
+    link.batches.push(...honest.slice(0, 2), skipping, ...honest.slice(3));
     let moved = 0;
     Object.assign(link, {
       next: () => {
@@ -256,15 +258,15 @@ describe('the consensus client', () => {
     });
     link.faults.push(gone);
     const seen: number[] = [];
-    for await (const { cursor } of client.watch({ after: 0 })) {
+    for await (const { cursor } of watcher.watch({ after: 0 })) {
       seen.push(cursor);
-      if (cursor === 2) link.batches.splice(2, 1, { cursor: 9e15, decisions: [] });
+      if (cursor === 2) link.batches.splice(2, 1, skipping);
       if (cursor === 4) break;
     }
     expect(seen).toEqual([1, 2, 3, 4]);
     expect(moved).toBe(2);
     link.faults.push(...Array.from({ length: 8 }, () => gone));
-    await expect(client.watch({ after: 0 }).next()).rejects.toBe(gone);
+    await expect(watcher.watch({ after: 0 }).next()).rejects.toBe(gone);
   });
 
   it('stops retrying when the signal aborts', async () => {

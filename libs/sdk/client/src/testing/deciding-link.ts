@@ -15,20 +15,32 @@ import {
   proposalId,
   sequence,
   swarmId,
+  toBase64Url,
   view,
   wireLimits,
 } from '@concordat/protocol';
+import { type Attestation, attestedBatch, attestedBytes, confirmationBytes } from '@concordat/shared-state';
 import { buildDecisionCertificate } from '../decisions/decision-certificate';
 import { type DecisionCertificate } from '../decisions/decision-format';
-import { presentJson } from '../json/json-value';
+import { presentJson, serializeValue } from '../json/json-value';
 import { UnreachableError } from '../swarm/errors';
 import type { ClientEndpoint, LinkOptions, SwarmLink } from '../swarm/links/link';
+import type { ReportedBatch } from '../swarm/watched-batch';
 
 const suite = signatureSuite('ed25519');
 const keys = [0, 1, 2, 3].map(() => suite.generate());
 const table = createEpochTable({
   members: keys.map(({ publicKey }, i) => ({ nodeId: nodeId(`n${String(i)}`), publicKey })),
 });
+
+const GENESIS: Genesis = { swarm: 'fake', random: digest('a'.repeat(64)), table };
+const SWARM_ID = swarmId(nativeHash, GENESIS);
+
+/** Returns the signatures of a quorum. */
+const signaturesOn = (bytes: Uint8Array): Attestation[] =>
+  keys
+    .slice(0, 3)
+    .map(({ privateKey }, i) => ({ node_id: `n${i}`, signature: toBase64Url(suite.sign(privateKey, bytes)) }));
 
 /** A fault for one request: the request is lost, its response is lost, or the call throws an error. */
 export type LinkFault = 'lost' | 'answer lost' | Error;
@@ -38,13 +50,13 @@ export type LinkFault = 'lost' | 'answer lost' | Error;
  * once.
  */
 export class DecidingLink implements SwarmLink {
-  static readonly genesis: Genesis = { swarm: 'fake', random: digest('a'.repeat(64)), table };
+  static readonly genesis = GENESIS;
   /** The faults to inject into the next requests, in order. */
   readonly faults: (LinkFault | undefined)[] = [];
   readonly asked: string[] = [];
   /** The response for each proposal, by proposal id. */
   readonly answers = new Map<string, Record<string, unknown>>();
-  readonly batches: { readonly cursor: number; readonly decisions: readonly { readonly proposal_id: string }[] }[] = [];
+  readonly batches: ReportedBatch[] = [];
   /** The time that members report in `health`. Batches are also decided at this time. */
   time = 1;
   timeDecidedIn: string | null = null;
@@ -91,7 +103,16 @@ export class DecidingLink implements SwarmLink {
         const isWaiting = (): boolean => this.batches.length <= after && after < Number.MAX_SAFE_INTEGER;
         while (isWaiting() && signal?.aborted !== true) await new Promise((resolve) => setTimeout(resolve, 1));
         signal?.throwIfAborted();
-        return { executed: this.batches.length, batches: this.batches.slice(after, after + 2) };
+        const batches = this.batches.slice(after, after + 2);
+        const range = { log: 'batches', after, through: after + batches.length } as const;
+        const bytes = attestedBytes(nativeHash, SWARM_ID, range, batches.map(attestedBatch));
+        return { executed: this.batches.length, batches, epoch: 0, attestations: signaturesOn(bytes) };
+      }
+      case 'cluster.epochs': {
+        if (question['nonce'] === undefined) throw new RangeError('this swarm has only one epoch');
+        const nonce = digest(String(question['nonce']));
+        const bytes = confirmationBytes(SWARM_ID, new Committee(table, nativeHash), nonce);
+        return { epoch: 0, signatures: signaturesOn(bytes) };
       }
       default:
         throw new RangeError(`nobody here answers ${endpoint}`);
@@ -124,15 +145,15 @@ export class DecidingLink implements SwarmLink {
       return { sender, signature: signStatement({ kind: 'commit', epoch: epoch(0), ...place, sender }) };
     });
     const certificate = { ...place, signatures };
-    const decisions = envelope.requests.map(({ value }, requestIndex) => {
+    const decisions = envelope.requests.map(({ value, category }, requestIndex) => {
       const parts = { hash: nativeHash, committee, swarmId: id, certificate, batch, envelopeIndex: 0, requestIndex };
       const proposal = proposalId(envelope, requestIndex);
       this.answers.set(proposal, {
         ...{ proposal_id: proposal, status: 'decided', decided_value: presentJson(value) },
         certificate: buildDecisionCertificate(parts),
       });
-      return { proposal_id: proposal, value: presentJson(value) };
+      return { proposal_id: proposal, status: 'decided' as const, category, ...serializeValue('value', value) };
     });
-    this.batches.push({ cursor: this.batches.length + 1, decisions });
+    this.batches.push({ ...place, cursor: place.sequence, log_time: this.time, decisions });
   }
 }

@@ -174,6 +174,7 @@ export class StateLink implements SwarmLink {
     if ('reads' in question && !this.answersUnordered) throw new RefusedRequest(409, 'NO_READ_QUORUM', 'no quorum');
     const member = (this.current + (aside === undefined ? 0 : 1 + (aside % (MEMBERS - 1)))) % MEMBERS;
     this.asked.push({ verb: endpoint, question, member });
+    options.onSend?.(`n${member}`);
     return this.behave(this.conduct[member], { verb: endpoint, question, member }, options);
   }
 
