@@ -5,9 +5,15 @@ const runState = require('./run-state.cjs');
 module.exports = class SerialRunner extends TestRunner {
   isSerial = true;
 
-  async runTests(...args) {
+  async runTests(tests, ...rest) {
+    // The quick tests need no Python.
+    if (tests.some(({ path }) => !path.endsWith('.quick.spec.ts'))) {
+      const { ensurePython } = await import('../scripts/ensure.mjs');
+      const { exclusively } = await import('../scripts/setup-lock.mjs');
+      exclusively(ensurePython);
+    }
     try {
-      await super.runTests(...args);
+      await super.runTests(tests, ...rest);
     } finally {
       await runState.swarm?.stop();
       delete runState.swarm;

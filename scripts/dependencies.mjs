@@ -43,7 +43,7 @@ Every other direct dependency is at its latest release.
 
 ## Python
 
-The Python client needs no other package. Its extra \`cryptography\` brings constant-time signing. It is built with \`flit_core\` (BSD-3-Clause), which \`scripts/packages/python.mjs\` pins, and fetches with micromamba or pip.
+The Python client needs \`cryptography\` (Apache-2.0 or BSD-3-Clause), which signs and verifies with OpenSSL. It is built with \`flit_core\` (BSD-3-Clause), which \`scripts/packages/python.mjs\` pins, and fetches with micromamba or pip.
 
 ## The NATS client
 

@@ -315,44 +315,43 @@ export function ensureSpin() {
   throw new SetupError('Spin was not found: install it (https://spinroot.com) so that it is on the PATH.');
 }
 
-const PYTHON_PACKAGES = ['websockets'];
+const PYTHON_PACKAGES = ['cryptography', 'websockets'];
 const PYTHON = join(TOOLS, 'python');
 
+/** Creates a virtual environment of the distribution's Python, with packages that are unpacked into this repository. */
+function createDebianPython() {
+  const packages = PYTHON_PACKAGES.map((name) => `python3-${name}`);
+  log(`fetching ${packages.join(' and ')} (apt-get)`);
+  // A minimal system may lack Python itself, which must be installed rather than only unpacked.
+  if (!isExecutable('/usr/bin/python3')) installWithApt('python3');
+  fromApt(PYTHON, [...APT_DOWNLOAD, ...packages]);
+  if (!quietly('/usr/bin/python3', ['-m', 'venv', '--without-pip', '--system-site-packages', PYTHON])) return;
+  for (const version of readdirSync(join(PYTHON, 'lib')))
+    writeFileSync(join(PYTHON, 'lib', version, 'site-packages/debian.pth'), '../../../usr/lib/python3/dist-packages');
+}
+
 /**
- * Returns a Python that has websockets: the one on the PATH, or the distribution's Python with packages
- * unpacked into this repository. `path` is the value for PYTHONPATH. Throws a SetupError if none is available.
+ * Returns a Python that has the client's packages: the one on the PATH, or one in this repository, which the tests put
+ * first on their PATH. Throws a SetupError if none is available.
  *
- * @returns {{ command: string, path: string }}
+ * @returns {string}
  */
 export function ensurePython() {
-  const candidates = [
-    { command: 'python3', path: '' },
-    { command: '/usr/bin/python3', path: join(PYTHON, 'usr', 'lib', 'python3', 'dist-packages') },
-  ];
+  const own = join(PYTHON, 'bin', 'python3');
+  const program = `import ${PYTHON_PACKAGES.join(', ')}`;
+  // The tests run Python without the user's PYTHONPATH, which -E ignores.
   const find = () =>
-    candidates.find(({ command, path }) => {
-      const env = { ...process.env, ...(path && { PYTHONPATH: path }) };
-      return spawnSync(command, ['-c', `import ${PYTHON_PACKAGES.join(', ')}`], { env, stdio: 'ignore' }).status === 0;
-    });
-  const present = find();
-  if (present) return present;
-  if (findOnPath('apt-get')) {
-    const packages = PYTHON_PACKAGES.map((name) => `python3-${name}`);
-    log(`fetching ${packages.join(' and ')} (apt-get)`);
-    // A minimal system may lack Python itself, which must be installed rather than only unpacked.
-    if (!isExecutable('/usr/bin/python3')) asRoot('apt-get', ['install', '-y', '--no-install-recommends', 'python3']);
-    const lockless = ['-o', 'Debug::NoLocking=1', '--no-install-recommends', '--download-only', '-y'];
-    fromApt(PYTHON, [...lockless, 'install', ...packages]);
-    const installed = find();
-    if (installed) return installed;
-  }
+    [existsSync(own) ? own : 'python3'].find((command) => spawnSync(command, ['-E', '-c', program]).status === 0);
+  if (find() === undefined && findOnPath('apt-get')) createDebianPython();
+  const found = find();
+  if (found) return found;
   throw new SetupError(
-    `Python 3 with ${PYTHON_PACKAGES.join(' and ')} was not found: install them, so that \`python3 -c "import ${PYTHON_PACKAGES.join(', ')}"\` works.`,
+    `Python 3 with ${PYTHON_PACKAGES.join(' and ')} was not found: install them, so that \`python3 -c "${program}"\` works.`,
   );
 }
 
 /**
- * Returns a Python that has mypy, ruff and the client's optional packages. Prefers conda-forge's build of the oldest
+ * Returns a Python that has mypy, ruff and the client's packages. Prefers conda-forge's build of the oldest
  * supported version, and falls back to the PATH. Throws a SetupError if none is available.
  *
  * @returns {string}
@@ -363,13 +362,12 @@ export function ensurePythonTools() {
     'mypy=1.17.1',
     'ruff=0.16.9',
     'cryptography=45.0.6',
-    'pynacl=1.5.0',
     'websockets=15.0.1',
   ]);
   if (folder) return join(folder, 'bin', 'python');
-  if (spawnSync('python3', ['-c', 'import mypy, ruff, cryptography, nacl, websockets']).status === 0) return 'python3';
+  if (spawnSync('python3', ['-c', 'import mypy, ruff, cryptography, websockets']).status === 0) return 'python3';
   throw new SetupError(
-    'No Python with the tools for the checks was found: install micromamba, or run `pip install mypy ruff cryptography pynacl websockets`.',
+    'No Python with the tools for the checks was found: install micromamba, or run `pip install mypy ruff cryptography websockets`.',
   );
 }
 
@@ -387,10 +385,13 @@ export function ensureLangGraphPython() {
     'langgraph-prebuilt=1.0.8',
     'langchain-core=1.2.20',
     'pydantic=2.14.1',
+    'cryptography=45.0.6',
   ]);
   if (folder) return join(folder, 'bin', 'python');
-  if (spawnSync('python3', ['-c', 'import langgraph.prebuilt']).status === 0) return 'python3';
-  throw new SetupError('No Python with LangGraph was found: install micromamba, or run `pip install langgraph`.');
+  if (spawnSync('python3', ['-c', 'import cryptography, langgraph.prebuilt']).status === 0) return 'python3';
+  throw new SetupError(
+    'No Python with LangGraph was found: install micromamba, or run `pip install cryptography langgraph`.',
+  );
 }
 
 /**
@@ -582,19 +583,34 @@ export function ensurePostgresPython() {
   });
   const hasDrivers = ({ command, path, libraries }) => {
     const env = { ...process.env, PYTHONPATH: path, LD_LIBRARY_PATH: libraries };
-    return spawnSync(command, ['-c', 'import psycopg, psycopg_pool, psycopg2'], { env, stdio: 'ignore' }).status === 0;
+    return (
+      spawnSync(command, ['-c', 'import cryptography, psycopg, psycopg_pool, psycopg2'], { env, stdio: 'ignore' })
+        .status === 0
+    );
   };
   const present = [{ command: 'python3', path: '', libraries: '' }, debian()].find(hasDrivers);
   if (present) return present;
   if (findOnPath('apt-get') && isExecutable('/usr/bin/python3')) {
     log('fetching psycopg and psycopg2 (apt-get)');
-    fromApt(prefix, [...APT_DOWNLOAD, 'python3-psycopg', 'python3-psycopg-pool', 'python3-psycopg2']);
+    fromApt(prefix, [
+      ...APT_DOWNLOAD,
+      'python3-cryptography',
+      'python3-psycopg',
+      'python3-psycopg-pool',
+      'python3-psycopg2',
+    ]);
     if (hasDrivers(debian())) return debian();
   }
-  const folder = ensureFromConda('python-postgres-conda', ['python=3.12', 'psycopg=3', 'psycopg-pool=3', 'psycopg2=2']);
+  const folder = ensureFromConda('python-postgres-conda', [
+    'python=3.12',
+    'cryptography=45.0.6',
+    'psycopg=3',
+    'psycopg-pool=3',
+    'psycopg2=2',
+  ]);
   if (folder) return { command: join(folder, 'bin', 'python'), path: '', libraries: '' };
   throw new SetupError(
-    'No Python with PostgreSQL drivers was found: install them, so that `python3 -c "import psycopg, psycopg_pool, psycopg2"` works.',
+    'No Python with PostgreSQL drivers was found: install them, so that `python3 -c "import cryptography, psycopg, psycopg_pool, psycopg2"` works.',
   );
 }
 

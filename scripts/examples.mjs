@@ -2,11 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { ROOT, ensureBuilt, ensureDependencies, ensureNode, withSetupErrors } from './ensure.mjs';
+import { ROOT, ensureBuilt, ensureDependencies, ensureNode, ensurePython, withSetupErrors } from './ensure.mjs';
 
 const protocol = (name) => join(ROOT, 'libs/core/protocol/golden', `${name}.json`);
 const client = (name) => join(ROOT, 'libs/sdk/client/golden', `${name}.json`);
 
+const PYTHON = ensurePython();
 const FAST = [protocol('genesis'), client('decision-fast'), client('epochs-fast')];
 
 /**
@@ -45,9 +46,9 @@ const EXAMPLES = [
     args: ['docs/examples/verify_decision.mjs'],
     runs: [...LISTED, ...SUMMED],
   },
-  { command: 'python3', version: '--version', args: ['docs/examples/verify_decision.py'], runs: LISTED },
+  { command: PYTHON, version: '--version', args: ['docs/examples/verify_decision.py'], runs: LISTED },
   {
-    command: 'python3',
+    command: PYTHON,
     version: '--version',
     args: ['docs/examples/verify_golden.py'],
     runs: [{ files: [], said: /all hold$/ }],

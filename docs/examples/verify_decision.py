@@ -10,7 +10,7 @@ if (PACKAGE_FOLDER / "concordat_client").is_dir():
 
 from concordat_client.commands import main
 from concordat_client.decisions import check_decided, check_place, check_request, verify_decision as verify
-from concordat_client.ed25519 import BASE, D, L, NEUTRAL, P, add, decode, encode, signed_by, times
+from concordat_client.ed25519 import D, L, NEUTRAL, P, add, decode, encode, signed_by, times
 from concordat_client.encoding import H, root_of, sha256, short, text, u8, u16, u32, u64, unbase64, unhex
 from concordat_client.envelope import read_envelope
 from concordat_client.epochs import CHOICES, KINDS, NUMBERS, Epoch, follow, swarm_id_of, table_bytes

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Recomputes the golden files from docs/specification/ alone: python3 docs/examples/verify_golden.py
 
-It uses only the standard library. It builds each byte layout from the readable `fields` and compares it with `hex`.
+It builds each byte layout from the readable `fields` and compares it with `hex`.
 It also recomputes digests, ids, signed bytes, a Merkle proof and ballot counts (with ballot.py). It does not verify
 signatures; verify_decision.py does. The numbers in the comments are sections of the specification.
 """

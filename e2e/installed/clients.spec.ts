@@ -136,19 +136,19 @@ describe('the Python package concordat-client', () => {
     const folder = agentFolder();
     const python = ensuredBuildPython();
     folder.env['PYTHONPATH'] = python.path;
-    const offline = ['--no-index', '--no-build-isolation', '--check-build-dependencies'];
+    const offline = ['--no-index', '--no-deps', '--no-build-isolation', '--check-build-dependencies'];
     await folder.run(python.command, '-m', 'pip', 'install', ...offline, '--target', '.', ...source);
     const script = `import site; site.addsitedir('.')${PYTHON}`;
-    expect(await folder.run('python3', '-BS', '-c', script)).toBe(`${VERSION} {'replicas': 7}`);
+    expect(await folder.run('python3', '-B', '-c', script)).toBe(`${VERSION} {'replicas': 7}`);
   });
 
-  it('declares its licence and extras, and includes its README', async () => {
+  it('declares its licence and its dependency, and includes its README', async () => {
     const folder = new EmptyFolder();
     await folder.run('python3', '-m', 'zipfile', '--extract', wheel, '.');
     const metadata = folder.read(`concordat_client-${VERSION}.dist-info/METADATA`);
     expect(metadata).toContain('License-Expression: Apache-2.0');
     expect(metadata).toContain(readFileSync(join(directory, 'README.md'), 'utf8'));
-    expect(metadata.match(/(?<=^Requires-Dist: cryptography.*extra == ")\w+/gm)).toEqual(['cryptography', 'langgraph']);
+    expect(metadata.match(/^Requires-Dist: [^;\n]*$/gm)).toEqual(['Requires-Dist: cryptography>=38']);
   });
 
   it('has the same bytes when it is built again from its source distribution', async () => {

@@ -18,6 +18,8 @@ export const { version: VERSION, config: CONFIG } = JSON.parse(readFileSync(join
 export const packed = (name: string, ending = '.tgz'): string =>
   join(ROOT, 'dist/packages', `${name}-${VERSION}${ending}`);
 
+const FETCHED_PYTHON = join(ROOT, '.concordat/tools/python/bin');
+
 /** Environment variables that would let an installation use files or settings of this checkout. */
 const OF_CHECKOUT = /^(npm_config_(ignore_scripts|local_prefix)|NODE_PATH|PYTHONPATH)$/i;
 
@@ -32,7 +34,9 @@ export class EmptyFolder {
 
   constructor() {
     EmptyFolder.made.push(this.path);
-    const inherited = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => !folder.startsWith(ROOT));
+    const inherited = (process.env['PATH'] ?? '')
+      .split(delimiter)
+      .filter((folder) => folder === FETCHED_PYTHON || !folder.startsWith(ROOT));
     this.env = {
       ...process.env,
       PATH: [this.file('bin'), this.file('node_modules/.bin'), dirname(process.execPath), ...inherited].join(delimiter),

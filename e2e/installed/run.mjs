@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT, ensureHelm, ensureNatsServer, withSetupErrors } from '../../scripts/ensure.mjs';
+import { ROOT, ensureHelm, ensureNatsServer, ensurePython, withSetupErrors } from '../../scripts/ensure.mjs';
 import { imageRegistry, pack } from '../../scripts/packages/archives.mjs';
 
 /**
@@ -14,6 +14,7 @@ await withSetupErrors(async () => {
   // The specs of other platforms need only the two npm packages, and no Helm.
   const isNpmOnly = specs.length > 0 && specs.every((path) => path.includes('installed/platforms/'));
   await pack(isNpmOnly ? ['command', 'client'] : []);
+  if (!isNpmOnly) ensurePython();
   const env = {
     ...process.env,
     NATS_SERVER_BIN: ensureNatsServer(),

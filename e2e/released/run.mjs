@@ -6,6 +6,7 @@ import {
   ensureDependencies,
   ensureNatsServer,
   ensureNode,
+  ensurePython,
   withSetupErrors,
 } from '../../scripts/ensure.mjs';
 
@@ -17,6 +18,7 @@ await withSetupErrors(() => {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
+  ensurePython();
   const env = { ...process.env, NATS_SERVER_BIN: ensureNatsServer() };
   const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
   const args = ['--config', join(import.meta.dirname, 'jest.config.cjs'), '--runInBand', ...process.argv.slice(2)];

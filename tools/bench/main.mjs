@@ -5,6 +5,7 @@ import {
   ensureChromium,
   ensureDependencies,
   ensureNatsServer,
+  ensurePython,
   ensureNode,
   ROOT,
   SetupError,
@@ -29,7 +30,7 @@ const usage = () =>
 /** Runs a Python script with this repository's client, and returns its exit code. */
 function runPython(file, args) {
   const PYTHONPATH = [join(ROOT, 'clients/python'), process.env.PYTHONPATH].filter(Boolean).join(delimiter);
-  const { status, error } = spawnSync('python3', [join(ROOT, FOLDER, file), ...args], {
+  const { status, error } = spawnSync(ensurePython(), [join(ROOT, FOLDER, file), ...args], {
     stdio: 'inherit',
     env: { ...process.env, PYTHONPATH },
   });

@@ -20,6 +20,8 @@ const INSTALLED_IN_HOME = [
 ];
 /** `nx run nats:fetch-broker` links the nats-server that it downloads into this directory. */
 const FETCHED_BROKER = resolve(__dirname, '../../.concordat/tools/nats-server/usr/sbin');
+/** `ensurePython` creates a Python with the client's packages in this directory, unless the user's has them. */
+const FETCHED_PYTHON = resolve(__dirname, '../../.concordat/tools/python/bin');
 /** A path that needs no quotes in a shell, and leaves room for the paths of sockets, which macOS limits to 104 bytes. */
 const SHORT_AND_PLAIN = /^[\w./-]{1,20}$/;
 
@@ -77,7 +79,7 @@ function enterSurroundings() {
   replaceVariables({
     ...keptVariables(userEnvironment),
     ...(process.platform === 'win32' && { USERPROFILE: home, TEMP: temporary }),
-    PATH: [process.env.PATH, FETCHED_BROKER].join(delimiter),
+    PATH: [FETCHED_PYTHON, process.env.PATH, FETCHED_BROKER].join(delimiter),
     HOME: home,
     TMPDIR: temporary,
     LANG: 'C.UTF-8',

@@ -1,21 +1,21 @@
-"""Ed25519 (RFC 8032) in pure Python. This code does not run in constant time.
+"""Ed25519 (RFC 8032) with the package `cryptography`, and the stricter acceptance rule of specification 0.4.
 
-Specification 0.4 defines exactly which signatures are accepted as valid.
+The curve arithmetic here does not run in constant time. Use it only for public values.
 """
 
 from __future__ import annotations
 
 import functools
-import hashlib
-import itertools
 import os
 import re
-from typing import cast
 
-from .native import SEED_BYTES, signer_of, warn_of_variable_time
+from cryptography.exceptions import InvalidSignature
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 Point = tuple[int, int, int, int]
 
+SEED_BYTES = 32
 P = 2**255 - 19
 L = 2**252 + 27742317777372353535851937790883648493
 D = -121665 * pow(121666, -1, P) % P
@@ -59,96 +59,36 @@ def decode(data: bytes) -> Point | None:
     return x, y, 1, x * y % P
 
 
-BASE = cast(Point, decode((4 * pow(5, -1, P) % P).to_bytes(32, "little")))
-
-
-class Multiples:
-    """A table of precomputed multiples of one curve point, which speeds up scalar multiplication.
-
-    The table has one row for every four bits of a scalar. A multiplication then needs 64 additions instead of about
-    380.
-    """
-
-    def __init__(self, point: Point) -> None:
-        self._rows: list[list[Point]] = []
-        for _ in range(64):
-            row = [NEUTRAL]
-            for _ in range(16):
-                row.append(add(row[-1], point))
-            point = row.pop()
-            self._rows.append([(y - x, y + x, 2 * z, 2 * D * t % P) for x, y, z, t in row])
-
-    def times(self, scalar: int) -> Point:
-        """Multiplies the point by a scalar below 2^256.
-
-        For speed, the loop is an inlined copy of `add` that takes some intermediate values from the table.
-        """
-        x, y, z, t = NEUTRAL
-        for row in self._rows:
-            difference, total, z2, td2 = row[scalar & 15]
-            scalar >>= 4
-            m, n, c, d = (y - x) * difference % P, (y + x) * total % P, t * td2 % P, z * z2 % P
-            e, f, g, h = n - m, d - c, d + c, n + m
-            x, y, z, t = e * f % P, g * h % P, f * g % P, e * h % P
-        return x, y, z, t
-
-
-@functools.cache
-def _base() -> Multiples:
-    return Multiples(BASE)
-
-
-def _hash(*parts: bytes) -> int:
-    return int.from_bytes(hashlib.sha512(b"".join(parts)).digest(), "little") % L
-
-
-class _PublicKey:
-    """A public key that speeds up verification with a precomputed table, once the key is used a fourth time.
-
-    Building the table takes as long as three multiplications and needs 300 kB, so it is not built for rarely used
-    keys.
-    """
-
-    def __init__(self, point: Point) -> None:
-        self._point, self._uses = point, itertools.count(1)
-        self._multiples: Multiples | None = None
-
-    def times(self, scalar: int) -> Point:
-        if next(self._uses) == 4:
-            self._multiples = Multiples(self._point)
-        return self._multiples.times(scalar) if self._multiples else times(scalar, self._point)
-
-
-@functools.lru_cache(maxsize=128)
-def _public_key(key: bytes) -> _PublicKey | None:
+# Cached, because the multiplication is much slower than a verification.
+@functools.lru_cache(maxsize=1024)
+def _has_order_l(key: bytes) -> bool:
     point = decode(key)
-    if point is None or key == encode(NEUTRAL) or encode(times(L, point)) != encode(NEUTRAL):
-        return None
-    return _PublicKey(point)
+    return point is not None and key != encode(NEUTRAL) and encode(times(L, point)) == encode(NEUTRAL)
 
 
 # Cached, because all certificates of one batch contain the same signatures.
 @functools.lru_cache(maxsize=1024)
-def _equation_holds(key: bytes, r: bytes, s: int, k: int) -> bool:
-    a = _public_key(key)
-    # Compare the computed point with the signature's R as encoded bytes. The computed point is canonically encoded and
-    # lies in the prime-order subgroup, so any R without these properties fails the comparison.
-    return a is not None and encode(add(_base().times(s), a.times(L - k))) == r
+def _equation_holds(key: bytes, message: bytes, signature: bytes) -> bool:
+    try:
+        Ed25519PublicKey.from_public_bytes(key).verify(signature, message)
+    except InvalidSignature:
+        return False
+    return True
 
 
 def signed_by(key: bytes, message: bytes, signature: bytes) -> bool:
     if len(key) != 32 or len(signature) != 64:
         return False
-    r, s = bytes(signature[:32]), int.from_bytes(signature[32:], "little")
-    return s < L and r != encode(NEUTRAL) and _equation_holds(bytes(key), r, s, _hash(r, key, message))
+    # OpenSSL compares R with a computed point as encoded bytes. For a key of order L, that point is canonically encoded
+    # and lies in the prime-order subgroup, so the neutral element is the only forbidden R that can pass.
+    is_strict = int.from_bytes(signature[32:], "little") < L and signature[:32] != encode(NEUTRAL)
+    return is_strict and _equation_holds(bytes(key), bytes(message), bytes(signature)) and _has_order_l(bytes(key))
 
 
 class Key:
     """An Ed25519 private key (RFC 8032) that identifies a client and signs its requests.
 
-    `Key()` generates a random key, and `Key(seed)` derives one from 32 bytes. `public` is the public key. Signing
-    uses `cryptography` or PyNaCl if installed. Otherwise it uses pure Python, which does not run in constant time,
-    and a key from a seed or a file then logs one warning.
+    `Key()` generates a random key, and `Key(seed)` derives one from 32 bytes. `public` is the public key.
 
     A key that has replaced a client's first key needs that client's id as `client_id`. `read_key` sets it.
     """
@@ -156,26 +96,17 @@ class Key:
     def __init__(self, seed: bytes | None = None, client_id: str | None = None) -> None:
         if client_id is not None and not (isinstance(client_id, str) and re.fullmatch("[A-Za-z0-9_-]{43}", client_id)):
             raise ValueError("client_id must be a client id, which has 43 characters")
+        if seed is not None and not (isinstance(seed, (bytes, bytearray, memoryview)) and len(seed) == SEED_BYTES):
+            raise ValueError(f"seed must be {SEED_BYTES} bytes; to read a key file, call `read_key`")
         self.client_id = client_id
-        self._is_stored = bool(seed)
-        self._seed = seed or os.urandom(SEED_BYTES)
-        self._native = signer_of(self._seed)
-        digest = hashlib.sha512(self._seed).digest()
-        self.scalar = int.from_bytes(digest[:32], "little") & (1 << 254) - 8 | 1 << 254
-        self.prefix = digest[32:]
-        self.public = self._native.public if self._native else encode(_base().times(self.scalar))
+        self._seed = os.urandom(SEED_BYTES) if seed is None else bytes(seed)
+        self._private = Ed25519PrivateKey.from_private_bytes(self._seed)
+        self.public = self._private.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)
 
     def __reduce__(self) -> tuple[type[Key], tuple[bytes, str | None]]:
-        """Pickles only the arguments, because the key objects of `cryptography` and PyNaCl cannot be pickled."""
+        """Pickles only the arguments, because the key objects of `cryptography` cannot be pickled."""
         return type(self), (self._seed, self.client_id)
 
     def sign(self, message: bytes) -> bytes:
         """Returns the 64-byte signature of the message."""
-        if self._native:
-            return self._native.sign(bytes(message))
-        if self._is_stored:
-            warn_of_variable_time()
-        nonce = _hash(self.prefix, message)
-        point = encode(_base().times(nonce))
-        scalar = (nonce + _hash(point, self.public, message) * self.scalar) % L
-        return point + scalar.to_bytes(32, "little")
+        return self._private.sign(bytes(message))

@@ -1,11 +1,13 @@
+import hashlib
+import pickle
 import unittest
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, cast
 from unittest import mock
 
 from concordat_client import Key, VerificationError, verify_ballot, verify_decision
 from concordat_client.decisions import proven_value
-from concordat_client.ed25519 import BASE, NEUTRAL, L, Multiples, P, add, encode, signed_by, times
+from concordat_client.ed25519 import NEUTRAL, L, P, Point, add, decode, encode, signed_by, times
 from concordat_client.known_epochs import KnownEpochs
 
 from .fakes import golden
@@ -28,24 +30,34 @@ class Signatures(unittest.TestCase):
         key = Key(bytes.fromhex("9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60"))
         self.assertEqual(key.sign(b"")[32:].hex(), "5fb8821590a33bacc61e39701cf9b46bd25bf5f0595bbe24655141438e7a100b")
 
-    def test_multiplication_with_a_precomputed_table_matches_double_and_add(self) -> None:
-        table = Multiples(BASE)
-        for scalar in 0, 1, 15, 16, 3**150, L - 1, L, 2**256 - 1:
-            self.assertEqual(encode(table.times(scalar)), encode(times(scalar, BASE)))
+    def test_a_seed_has_32_bytes_and_a_pickled_key_signs_alike(self) -> None:
+        for seed in b"", b"short", bytes(64), "0" * 32:
+            self.assertRaisesRegex(ValueError, "seed must be 32 bytes", Key, seed)
+        key = Key()
+        self.assertEqual(pickle.loads(pickle.dumps(key)).sign(b"a"), key.sign(b"a"))
 
-    def test_verification_is_equally_strict_with_and_without_a_precomputed_table(self) -> None:
-        # A seed that is not 32 bytes long makes the key sign in pure Python, which lets the test replace its public
-        # key.
-        key, mixed = Key(), Key(b"mixed")
-        mixed.public = encode(add(times(mixed.scalar, BASE), (0, P - 1, 1, 0)))
-        for message in map(bytes, range(16)):
-            signature = key.sign(message)
-            unreduced = signature[:32] + (int.from_bytes(signature[32:], "little") + L).to_bytes(32, "little")
-            self.assertTrue(signed_by(key.public, message, signature))
-            self.assertFalse(signed_by(key.public, message + b"!", signature))
-            self.assertFalse(signed_by(key.public, message, unreduced))
-            self.assertFalse(signed_by(mixed.public, message, mixed.sign(message)))
-            self.assertFalse(signed_by(encode(NEUTRAL), message, encode(BASE) + (1).to_bytes(32, "little")))
+    def test_a_changed_message_and_an_unreduced_scalar_are_rejected(self) -> None:
+        key = Key()
+        signature = key.sign(b"a")
+        unreduced = signature[:32] + (int.from_bytes(signature[32:], "little") + L).to_bytes(32, "little")
+        self.assertTrue(signed_by(key.public, b"a", signature))
+        self.assertFalse(signed_by(key.public, b"b", signature))
+        self.assertFalse(signed_by(key.public, b"a", unreduced))
+
+    def test_keys_and_nonces_that_openssl_accepts_but_the_specification_forbids_are_rejected(self) -> None:
+        base = cast(Point, decode((4 * pow(5, -1, P) % P).to_bytes(32, "little")))
+
+        def is_accepted(scalar: int, torsion: Point, nonce: int) -> bool:
+            key, r = encode(add(times(scalar, base), torsion)), encode(times(nonce, base))
+            hashes = ((each, hashlib.sha512(r + key + each).digest()) for each in map(bytes, range(64)))
+            # An even hash cancels a component of order two, so that the equation holds.
+            message, k = next((each, k) for each, h in hashes if (k := int.from_bytes(h, "little") % L) % 2 == 0)
+            return signed_by(key, message, r + ((nonce + k * scalar) % L).to_bytes(32, "little"))
+
+        self.assertTrue(is_accepted(5, NEUTRAL, 7))
+        self.assertFalse(is_accepted(5, (0, P - 1, 1, 0), 7))
+        self.assertFalse(is_accepted(0, NEUTRAL, 7))
+        self.assertFalse(is_accepted(5, NEUTRAL, 0))
 
 
 class GoldenFiles(unittest.TestCase):

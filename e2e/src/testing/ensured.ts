@@ -23,7 +23,7 @@ function ensured(name: string, file = 'ensure.mjs'): unknown {
 }
 
 /** Finds or installs a Python with the packages that the examples need. Throws if that fails. */
-export const ensuredPython = (): Python => ensured('ensurePython') as Python;
+export const ensuredPython = (): Pick<Python, 'command'> => ({ command: ensured('ensurePython') as string });
 
 /** Returns the command of a Python with mypy and ruff. Throws if none can be found or installed. */
 export const ensuredPythonTools = (): string => ensured('ensurePythonTools') as string;

@@ -7,6 +7,7 @@ import type { Browser } from 'playwright-core';
 import { ageTo, phoneWithTicket, reopenTicket } from '../../../e2e/browser/aged-swarm';
 import { startBrowser } from '../../../e2e/browser/browser';
 import { CLI } from '../../../e2e/src/testing/command-line';
+import { ensuredPython } from '../../../e2e/src/testing/ensured';
 import { LocalUp } from '../../../e2e/src/testing/local-up';
 import { ROOT } from '../../../e2e/src/testing/swarm';
 import { type Figures, mediansOf, ratioOf, rounded, timeOf } from './timing';
@@ -23,7 +24,7 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
     `require(${CLIENT}).connect().then((swarm) => swarm.state.get('a', { timeoutMs: 120000 }).then(() => swarm.close()))`,
   ],
   Python: [
-    'python3',
+    ensuredPython().command,
     '-c',
     'import concordat_client\nwith concordat_client.Swarm() as swarm: swarm.state.get("a", timeout=120)',
   ],

@@ -14,13 +14,12 @@ from pathlib import Path
 from ..actions.advice import LIFE_DAYS
 from ..answers import Json
 from ..contexts.local_folder import no_swarm, read_swarm
-from ..ed25519 import Key
+from ..ed25519 import SEED_BYTES, Key
 from ..encoding import base64url
 from ..envelope import client_id_of
 from ..errors import SwarmError
 from ..files import read_key
 from ..git_ignore import ANY_NAME, keep_out_of_git
-from ..native import SEED_BYTES
 from ..protocol_version import supports
 from ..swarm import Swarm
 from ..tickets.durable_files import create_file, make_folder

@@ -1,4 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { nodeBackend, portableBackend, sodiumBackend, type Ed25519Backend } from '@concordat/crypto';
+import { toHex } from '@concordat/protocol';
 import { hex, nameOfTest, readVectors, readWycheproof, type WycheproofTest } from './files';
 import type { Implementation, Suite } from './suite';
 
@@ -19,11 +21,32 @@ export function ed25519Backends(): readonly Ed25519Backend[] {
   return [sodium, nodeBackend(), portableBackend()];
 }
 
-const implementations = (): Implementation<SignatureCase>[] =>
-  ed25519Backends().map(({ name, verify }) => ({
-    name,
-    accepts: ({ publicKey, message, signature }) => verify(publicKey, message, signature),
-  }));
+const IN_PYTHON = `
+import json, sys
+from concordat_client.ed25519 import signed_by
+print(json.dumps([signed_by(*map(bytes.fromhex, each)) for each in json.load(sys.stdin)]))`;
+
+/** Verifies all cases with the Python client, in one process of the program that CLIENT_PYTHON names. */
+function pythonClient(cases: readonly SignatureCase[]): Implementation<SignatureCase> {
+  const input = JSON.stringify(cases.map((each) => [each.publicKey, each.message, each.signature].map(toHex)));
+  const python = process.env['CLIENT_PYTHON'] ?? 'python3';
+  const printed = execFileSync(python, ['-B', '-c', IN_PYTHON], { cwd: 'clients/python', input, encoding: 'utf8' });
+  const verdicts = JSON.parse(printed) as readonly boolean[];
+  return { name: 'python', accepts: (each) => verdicts[cases.indexOf(each)] === true };
+}
+
+const withImplementations = <Case extends SignatureCase>(
+  cases: readonly Case[],
+): Pick<Suite<Case>, 'cases' | 'implementations'> => ({
+  cases,
+  implementations: [
+    ...ed25519Backends().map(({ name, verify }) => ({
+      name,
+      accepts: ({ publicKey, message, signature }: Case) => verify(publicKey, message, signature),
+    })),
+    pythonClient(cases),
+  ],
+});
 
 interface KeyGroup {
   readonly publicKey: { readonly pk: string };
@@ -38,13 +61,14 @@ export function wycheproofEd25519(folder: string): Suite<SignatureCase & Wychepr
   const tests = readWycheproof<KeyGroup, SignatureTest>(folder, 'wycheproof_ed25519_test.json');
   return {
     name: 'Wycheproof Ed25519',
-    implementations: implementations(),
-    cases: tests.map((test) => ({
-      ...test,
-      publicKey: hex(test.publicKey.pk),
-      message: hex(test.msg),
-      signature: hex(test.sig),
-    })),
+    ...withImplementations(
+      tests.map((test) => ({
+        ...test,
+        publicKey: hex(test.publicKey.pk),
+        message: hex(test.msg),
+        signature: hex(test.sig),
+      })),
+    ),
     nameOf: nameOfTest,
     expected: ({ result }) => result === 'valid',
   };
@@ -90,13 +114,14 @@ interface EdgeCase {
 export function cctvEd25519(folder: string): Suite<SignatureCase & EdgeCase> {
   return {
     name: 'CCTV Ed25519',
-    implementations: implementations(),
-    cases: (readVectors(folder, 'cctv_ed25519.json') as EdgeCase[]).map((edge) => ({
-      ...edge,
-      publicKey: hex(edge.key),
-      message: new Uint8Array(Buffer.from(edge.msg)),
-      signature: hex(edge.sig),
-    })),
+    ...withImplementations(
+      (readVectors(folder, 'cctv_ed25519.json') as EdgeCase[]).map((edge) => ({
+        ...edge,
+        publicKey: hex(edge.key),
+        message: new Uint8Array(Buffer.from(edge.msg)),
+        signature: hex(edge.sig),
+      })),
+    ),
     nameOf: ({ number, flags }) => `${String(number)} ${flags?.join(' ') ?? 'without flags'}`,
     expected: ({ flags }) => acceptedByFlags(flags ?? []),
   };
