@@ -71,7 +71,7 @@ function ensureWine() {
 
 /** @returns {{ wine: string, wineserver: string, node: string, npm: string, python: string }} */
 export function ensureWindows() {
-  const python = ensureFromConda('python-windows', ['python=3.11.9', 'cryptography=45.0.6'], 'win-64');
+  const python = ensureFromConda('python-windows', ['python=3.14.6', 'cryptography=46.0.5'], 'win-64');
   if (python === undefined) throw new SetupError('Python for Windows could not be installed: it needs micromamba.');
   const wine = ensureWine();
   return {

@@ -385,7 +385,7 @@ export function ensureLangGraphPython() {
     'langgraph-prebuilt=1.0.8',
     'langchain-core=1.2.20',
     'pydantic=2.14.1',
-    'cryptography=45.0.6',
+    'cryptography=50.0.2',
   ]);
   if (folder) return join(folder, 'bin', 'python');
   if (spawnSync('python3', ['-c', 'import cryptography, langgraph.prebuilt']).status === 0) return 'python3';
@@ -603,7 +603,7 @@ export function ensurePostgresPython() {
   }
   const folder = ensureFromConda('python-postgres-conda', [
     'python=3.12',
-    'cryptography=45.0.6',
+    'cryptography=50.0.2',
     'psycopg=3',
     'psycopg-pool=3',
     'psycopg2=2',

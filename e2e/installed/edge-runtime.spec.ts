@@ -8,13 +8,12 @@ const ROLLDOWN = join(ROOT, 'node_modules/.bin/rolldown');
 const worker = (server: string, genesis: string): string => `import { connect } from '@concordat/client';
   import { verifyReceipt } from '@concordat/client/verify';
   export async function run(key) {
-    const swarm = connect({ servers: '${server}', genesis: ${genesis} });
+    const swarm = connect({ servers: '${server}', genesis: ${genesis}, privateKey: crypto.getRandomValues(new Uint8Array(32)) });
     const revision = await swarm.state.put(key, 'written');
     const read = (await swarm.state.get(key)).entry.value;
     const locked = await swarm.state.withLock(key, () => 'locked');
     const { value: change } = await swarm.state.watch(key, { after: revision - 1 })[Symbol.asyncIterator]().next();
     const { value: decided } = await swarm.decide('decided');
-    // This call warns, because the connection has a temporary key.
     const called = await swarm.app('absent').call('run', {}, { idempotencyKey: key }).catch(({ code }) => code);
     await swarm.close();
     return [read, locked, change.value, decided, called, typeof verifyReceipt];
@@ -66,7 +65,7 @@ it.each([
   await folder.run(ROLLDOWN, '--config', 'rolldown.config.mjs');
   expect(JSON.parse(await folder.run('node', 'host.mjs', condition, nodeGlobals))).toEqual({
     results: ['written', 'locked', 'written', 'decided', 'UNKNOWN_APP', 'function'],
-    warnings: [expect.stringContaining('temporary signing key')],
+    warnings: [],
   });
 });
 

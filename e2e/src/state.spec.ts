@@ -89,7 +89,8 @@ describe('the key-value and lock store of a running swarm', () => {
         { lease: held.lease, owner: one.id ?? '', value: 'one', fence: held.fence },
       ]);
       await held.release();
-      expect((await next).fence).toBeGreaterThan(held.fence);
+      await using second = await next;
+      expect(second.fence).toBeGreaterThan(held.fence);
     });
   });
 

@@ -240,11 +240,11 @@ class Swarm:
         self.close()
 
     def close(self) -> None:
-        """Ends open watches, releases all leases and locks, and closes idle connections. The client remains usable.
+        """Ends open watches, revokes all leases, and closes idle connections. The client remains usable.
 
-        If the `with` block of a lock or lease, or a ticket's effect, is running, the client first sets every `lost`
-        event, and waits up to 10 s while it renews the leases. If one still runs then, the leases expire instead.
-        For the caller's own block, that wait continues in the background.
+        If a lock is still held, or a lease's `with` block or a ticket's effect is running, the client first sets every
+        `lost` event. It then waits up to 10 s for them to end, while it renews the leases. After that time, the leases
+        expire instead. For the caller's own `with` block, that wait continues in the background.
         """
         self._members.end_watches()
         self._session.close()

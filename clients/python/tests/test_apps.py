@@ -7,7 +7,7 @@ from typing import Any
 
 from concordat_client import AsyncSwarm, JsonText, StateError, Swarm, SwarmError
 
-from .fakes import Call, Member
+from .fakes import GENESIS, Call, Member
 from .party_fakes import AGENT_ID, UpgradedParties
 from .state_fakes import attested, executing
 
@@ -95,6 +95,17 @@ class Applications(UpgradedParties):
             self.assertRaisesRegex(StateError, "idempotency_key: must", add, idempotency_key=key)
         self.own.answer = executing(lambda _: {"entry": None})
         self.assertRaisesRegex(StateError, "idempotency keys require protocol 5", add, idempotency_key="k")
+
+    def test_an_idempotency_key_is_rejected_if_a_repeat_could_come_from_another_caller(self) -> None:
+        first, second = Member(self), Member(self)
+        first.answer = second.answer = lambda _: {"revision": 1, "owners_by_party": True}
+        for swarm, error in (
+            (Swarm(first.url, genesis=GENESIS), "requires a stored signing key.*read_key"),
+            (Swarm(first.url, second.url, unverified=True), "belongs to one party"),
+        ):
+            with swarm:
+                self.assertRaisesRegex(StateError, error, swarm.app("a").calls.buy, idempotency_key="k")
+        self.assertEqual([call for call in first.calls + second.calls if call.envelope or "/apps/" in call.path], [])
 
     def test_a_keyed_call_stays_unknown_if_its_repeat_fails(self) -> None:
         member = Member(self)

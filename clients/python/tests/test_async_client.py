@@ -98,9 +98,9 @@ class AsyncLocks(unittest.TestCase):
             turns = [asyncio.create_task(self.take_turn()) for _ in range(3)]
             await eventually(lambda: len(self.member.queue) > len(turns))
 
-        first = self.swarm.blocking.state.lock("a", ttl=600)
-        run(main())
-        self.assertEqual(self.member.leases, {first.lease})
+        with self.swarm.blocking.state.lock("a", ttl=600) as first:
+            run(main())
+            self.assertEqual(self.member.leases, {first.lease})
 
     # Each poll gets a new thread, which knows nothing about the previous poll.
     @mock.patch("concordat_client.pools.IDLE_SECONDS", 0)

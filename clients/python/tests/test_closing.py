@@ -67,6 +67,7 @@ class ClosingWithLocks(unittest.TestCase):
         self.await_renewals()
         self.assertEqual((self.revoked(), [each.done() for each in closings]), (set(), [False, False]))
         self.gate.opened.set()
+        elected.release()
         for closing in closings:
             closing.result(WAIT_SECONDS)
         self.assertEqual(self.revoked(), {held.lease, elected.lease})
@@ -77,12 +78,12 @@ class ClosingWithLocks(unittest.TestCase):
         with mock.patch(WAIT, 0.01):
             self.swarm.close()
         until(lambda: not self.swarm._session.leases._renewing)
-        later = self.swarm.state.lock("b", ttl=600)
+        later = self.swarm.state.lease(600)
         self.swarm.close()
-        self.assertEqual(self.revoked(), {later.lease})
+        self.assertEqual(self.revoked(), {later.id})
         self.gate.opened.set()
         block.result(WAIT_SECONDS)
-        self.assertEqual(self.revoked(), {later.lease, held.lease})
+        self.assertEqual(self.revoked(), {later.id, held.lease})
 
     def test_a_block_that_closes_the_client_keeps_its_lock_and_does_not_wait_for_itself(self) -> None:
         lease = self.swarm.state.lease(600)
@@ -92,9 +93,44 @@ class ClosingWithLocks(unittest.TestCase):
             self.assertEqual((held.lost.is_set(), self.revoked()), (True, set()))
         until(lambda: self.revoked() == {lease.id, held.lease})
 
-    def test_a_block_does_not_begin_after_close_has_released_its_lock(self) -> None:
+    def test_a_lock_outside_a_block_is_renewed_until_its_release(self) -> None:
+        lease = self.swarm.state.lease(600)
         held = self.swarm.state.lock("a", ttl=600)
-        self.swarm.close()
+        closing = self.threads.submit(self.swarm.close)
+        until(held.lost.is_set)
+        self.await_renewals()
+        self.assertEqual((self.revoked(), closing.done()), (set(), False))
+        held.release()
+        closing.result(WAIT_SECONDS)
+        self.assertEqual(self.revoked(), {lease.id, held.lease})
+
+    def test_a_task_that_closes_the_client_waits_for_the_release_of_its_own_lock(self) -> None:
+        async def main() -> None:
+            held = await self.client.state.elect("a", "me", ttl=600)
+
+            async def work() -> set[int]:
+                await held.lost.wait()
+                await asyncio.to_thread(self.await_renewals)
+                revoked = self.revoked()
+                await held.release()
+                return revoked
+
+            working = asyncio.ensure_future(work())
+            await self.client.close()
+            self.assertEqual((self.revoked(), await working), ({held.lease}, set()))
+
+        run(main())
+
+    def test_close_does_not_wait_for_a_lost_lock(self) -> None:
+        self.swarm.state.lock("a", ttl=600).lost.set()
+        until(lambda: not self.swarm._session.running.now())
+
+    def test_a_lock_that_is_not_released_in_time_expires_and_begins_no_block(self) -> None:
+        held = self.swarm.state.lock("a", ttl=600)
+        with mock.patch(WAIT, 0.01):
+            self.swarm.close()
+        until(lambda: not self.swarm._session.leases._renewing)
+        self.assertEqual(self.revoked(), set())
         self.assertRaisesRegex(StateError, "^LEASE_ENDED", held.__enter__)
 
     def test_a_task_waits_for_the_block_of_another_task_but_not_for_its_own(self) -> None:

@@ -149,12 +149,6 @@ class Locks(unittest.TestCase):
         self.assertRaisesRegex(StateError, "^LOCK_TIMEOUT", self.state.lock, "a", ttl=600, wait=0.1)
         self.assertEqual(self.asked(), ["grant", "acquire", "revoke"])
 
-    def test_closing_the_client_releases_the_lock(self) -> None:
-        self.fences = [5]
-        with self.swarm:
-            held = self.state.lock("a", ttl=600)
-        self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "revoke"], True))
-
     def test_a_forked_child_neither_holds_nor_releases_the_lock_of_its_parent(self) -> None:
         self.fences, parent = [5], self.state.id
         with self.state.lock("a", ttl=600) as held:

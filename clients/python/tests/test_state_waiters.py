@@ -100,6 +100,7 @@ class LockWaiters(unittest.TestCase):
         self.addCleanup(self.pool.shutdown)
         self.addCleanup(self.swarm.close)
         self.first = self.swarm.state.lock("a", ttl=600)
+        self.addCleanup(self.first.__exit__)
 
     def take_turn(self, ttl: float = 600, wait: float = WAIT_SECONDS) -> int:
         with self.swarm.state.lock("a", ttl=ttl, wait=wait) as held:
@@ -187,8 +188,9 @@ class LockWaiters(unittest.TestCase):
         self.start()
         turn = self.pool.submit(self.take_turn)
         until(lambda: len(self.member.queue) == 2)
-        self.swarm.close()
-        self.assertIsInstance(turn.exception(), SwarmError)
+        with self.first:
+            self.swarm.close()
+            self.assertIsInstance(turn.exception(), SwarmError)
         until(lambda: not self.member.leases)
 
     def before_next_grant(self, action: Callable[[], object]) -> None:
@@ -204,7 +206,12 @@ class LockWaiters(unittest.TestCase):
         self.start()
         turn = self.pool.submit(self.take_turn)
         until(lambda: len(self.member.queue) == 2)
-        self.before_next_grant(self.swarm.close)
+
+        def close() -> None:
+            self.first.release()
+            self.swarm.close()
+
+        self.before_next_grant(close)
         with self.member.changed:
             self.member.execute("revoke", {"lease": self.member.queue[1]})
         self.assertRaisesRegex(StateError, "^LEASE_ENDED", turn.result)

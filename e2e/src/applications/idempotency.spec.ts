@@ -106,20 +106,14 @@ describe('a post on the task board with an idempotency key', () => {
       expect(response).toMatchObject([400, { error: { code: 'INVALID_FIELD' } }]);
   });
 
-  it('adds one task in two runs of the command, of which the first warns of its new key', async () => {
+  it('adds one task in two runs of the command, which does not create a signing key for it', async () => {
     const line = ['app', 'call', 'board', 'post', JSON.stringify(INPUT), '--idempotency-key', 'post-pr-17'];
+    const refused = await run(...line);
+    expect([refused.exitCode, refused.err]).toEqual([2, expect.stringContaining('requires a stored signing key')]);
+    line.push('--key', join(up.folder, 'operator.json'));
     const first = await run(...line);
-    expect(first.err).toContain('creates the signing key');
     expect(await run(...line)).toMatchObject({ exitCode: 0, out: first.out, err: '' });
     expect((await run('app', 'show', 'board')).out).toMatch(/idempotency keys.* of 128 ?MiB/);
-  });
-
-  it('warns once in Python if the signing key is temporary', async () => {
-    const code = `import sys, concordat_client
-board = concordat_client.Swarm(context=sys.argv[1]).app("board")
-print(len({board.calls.post({"title": "t"}, idempotency_key="k")["id"] for _ in range(2)}))`;
-    const { stdout, stderr } = await python(code, up.folder);
-    expect([stdout.trim(), stderr.match(/temporary signing key/g)?.length]).toEqual(['1', 1]);
   });
 
   it.each(['reset', 'silence'] as const)('is repeated by both clients after a %s', async (kind) => {
@@ -134,14 +128,13 @@ print(len({board.calls.post({"title": "t"}, idempotency_key="k")["id"] for _ in 
     expect([await inPython(`${kind} 2`, servers), fault]).toEqual([`${id + 1} ${id + 1}`, undefined]);
   });
 
-  it('is repeated without a signing key only if it cannot reach another party', async () => {
+  it('is sent without a signing key only if it cannot reach another party', async () => {
     expect(await run('state', 'quota', '--owners-by-party', 'on')).toMatchObject({ exitCode: 0 });
     const before = await lastId();
     const servers = [proxyUrl, proxyUrl.replace('127.0.0.1', 'localhost')];
-    fault = 'reset';
-    await expect(post(await connected({ servers, unverified: true }), 'party')).rejects.toThrow('at the same member');
-    fault = 'reset';
-    expect(await inPython('party', servers)).toContain('at the same member');
+    await expect(post(await connected({ servers, unverified: true }), 'party')).rejects.toThrow('belongs to one party');
+    expect(await inPython('party', servers)).toContain('belongs to one party');
+    expect(await lastId()).toBe(before);
     fault = 'reset';
     expect(await post(await connected({ servers: proxyUrl, unverified: true }), 'party')).toMatchObject({
       id: before + 1,

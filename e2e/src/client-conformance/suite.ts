@@ -96,21 +96,26 @@ export function describeClient(start: () => Promise<ConformingSwarm>): void {
       const waiting = bob.state.lock('deploy');
       await until('a waiter', async () => (await alice.state.holders('deploy')).waiting === 1);
       await first.release();
-      expect((await waiting).fence).toBeGreaterThan(first.fence);
+      await using second = await waiting;
+      expect(second.fence).toBeGreaterThan(first.fence);
     });
 
     it('a semaphore admits as many holders as it has permits', async () => {
-      await Promise.all([alice.state.semaphore('pool', 2), bob.state.semaphore('pool', 2)]);
+      const permits = await Promise.all([alice.state.semaphore('pool', 2), bob.state.semaphore('pool', 2)]);
       await expectCode(alice.state.semaphore('pool', 2, { waitMs: 0 }), 'LOCK_TIMEOUT');
+      await Promise.all(permits.map((permit) => permit.release()));
     });
 
-    it('the next candidate is elected when the leader closes', async () => {
+    it('the next candidate is elected when a closing leader releases its lock', async () => {
       const leader = await swarm.connect();
-      await leader.state.elect('leader', 'first');
+      const elected = await leader.state.elect('leader', 'first');
       const next = bob.state.elect('leader', 'second');
-      await leader.close();
-      await next;
-      expect((await alice.state.holders('leader')).holders).toMatchObject([{ value: 'second' }]);
+      const closing = leader.close();
+      expect(elected.signal.aborted).toBe(true);
+      expect((await alice.state.holders('leader')).holders).toMatchObject([{ value: 'first' }]);
+      await Promise.all([elected.release(), closing]);
+      await using second = await next;
+      expect((await alice.state.holders('leader')).holders).toMatchObject([{ value: 'second', fence: second.fence }]);
     });
   });
 

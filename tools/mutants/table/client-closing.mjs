@@ -20,6 +20,12 @@ export const CLIENT_CLOSING = [
     'aborts the signal, renews the lock, and releases it when the function has ended',
   ),
   mutant(
+    'close-revokes-held-lock',
+    '`close` does not revoke a lock that the program has not released.',
+    ['client/state/locks', 'this.leases.markHolder(lease.id);', ''],
+    'aborts the signal, and keeps the lock until its release',
+  ),
+  mutant(
     'close-revokes-after-its-wait',
     'The lock of a function that outlasts `close` expires, and is not revoked.',
     [LEASES, "this.end(lease, 'is no longer renewed');", 'void lease;'],

@@ -98,9 +98,16 @@ export const IDEMPOTENCY = [
     killers: [test(CLIENT)],
   },
   {
+    name: 'idempotency-with-temporary-key',
+    section: '19.6',
+    rule: 'A client with a temporary signing key sends no call with an idempotency key.',
+    patches: [patch(CLIENT, 'parts.checks?.trust.isKeyTemporary === true', 'false')],
+    killers: [test(CLIENT)],
+  },
+  {
     name: 'idempotency-repeat-at-other-party',
     section: '19.6',
-    rule: 'A client does not repeat an unsigned call at another party.',
+    rule: 'A client sends no unsigned call whose repeat could reach another party.',
     patches: [patch(CLIENT, 'rules.owners_by_party !== true', 'true')],
     killers: [test(CLIENT)],
   },

@@ -46,12 +46,12 @@ async function inputOf(json: string | undefined, from: string | undefined): Prom
 }
 
 /** In a container or a CI job, each run may create its own default key, and is then another caller. */
-function warnOfNewKey(options: InvokeOptions, session: Session): void {
+function checkStoredKey(options: InvokeOptions, session: Session): void {
   if ((options.key ?? session.setting(KEY_SETTING)) !== undefined) return;
   const file = userKeyFile(session.env, readGenesisFile(options.genesis).table.signatureScheme);
   if (file === undefined || existsSync(file)) return;
-  session.output.warning(
-    `this run creates the signing key ${file}. A run without that file would execute a call with the same idempotency key again: keep the file, or pass --key.`,
+  throw usageError(
+    `--idempotency-key requires a stored signing key, because a run with a new key would execute the call again, and ${file} does not exist. Create a key once with \`concordat setup key FILE\`, keep it, and pass --key FILE.`,
   );
 }
 
@@ -64,7 +64,7 @@ export async function invoke(
   const input = await inputOf(json, options.from);
   const { timeoutMs, idempotencyKey } = options;
   check({ op: 'call_app', app, function: name, input: JSON.stringify(input) });
-  if (idempotencyKey !== undefined) warnOfNewKey(options, session);
+  if (idempotencyKey !== undefined) checkStoredKey(options, session);
   const result = await withSwarm(options, session, async (swarm) => {
     try {
       return await swarm

@@ -21,7 +21,9 @@ export async function queueForResource(
   const over = new AbortController();
   const waiting = { ...options, signal: AbortSignal.any([options.signal, over.signal]) };
   await Promise.race([
-    state.lock(name, { ...waiting, value: `ticket ${ticket.id}` }),
+    state.lock(name, { ...waiting, value: `ticket ${ticket.id}` }).then((lock) => {
+      lock.signal.addEventListener('abort', () => void lock.release().catch(() => undefined));
+    }),
     tickets.wait(ticket, { ...waiting, until: ['started', 'unsure'] }),
   ]).catch(() => undefined);
   over.abort();

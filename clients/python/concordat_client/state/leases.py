@@ -44,6 +44,8 @@ class Lost(Signal):
         self._pid = os.getpid()
         self._has_ended = False
         self.is_closing = False
+        # The lock that the program holds with the lease, outside a `with` block.
+        self.holder: Work | None = None
 
     @property
     def left(self) -> float:
@@ -127,6 +129,7 @@ class Lease:
                 self._leases.revoke(self.id, timeout)
                 self._is_revoked = True
             finally:
+                self._leases.end_holder(self._lost)
                 if self._block:
                     self._leases.running.end(self._block)
 
@@ -135,12 +138,17 @@ class Lease:
         with contextlib.suppress(SwarmError, VerificationError):
             self.revoke(timeout=min(self.ttl, TIMEOUT_SECONDS))
 
+    def mark_holder(self) -> None:
+        """Makes `close` wait until the lease has ended. Check `lost` afterwards: `close` may have come first."""
+        self._lost.holder = self._leases.running.begin(None)
+
     def begin_block(self, caller: Caller) -> None:
         """Makes `close` wait until the lease is revoked. Raises LEASE_ENDED if `close` has come first."""
         if self._block or self._is_revoked or self._lost.is_inherited:
             return
         # `close` marks the leases before it lists the running work, so it either sees this block or prevents it.
         self._block = self._leases.running.begin(caller)
+        self._leases.end_holder(self._lost)
         if self._lost.is_closing:
             self._leases.running.end(self._block)
             raise refusal("LEASE_ENDED", f"the client was closed before the block of lease {self.id} began")
@@ -225,6 +233,10 @@ class Leases:
             if refused.code != "LEASE_ENDED":
                 raise
 
+    def end_holder(self, lost: Lost) -> None:
+        if lost.holder:
+            self.running.end(lost.holder)
+
     def close(self) -> None:
         """Sets all `lost` events. Revokes the leases only after the running work, which may rely on any of them."""
         with self._changed:
@@ -281,7 +293,8 @@ class Leases:
 
         with self._changed:
             while True:
-                self._kept = {number: kept for number, kept in self._kept.items() if not kept.lost.has_ended}
+                for number in [number for number, kept in self._kept.items() if kept.lost.has_ended]:
+                    self.end_holder(self._kept.pop(number).lost)
                 own = {number: kept for number, kept in self._kept.items() if kept.run is run}
                 if not own:
                     self._renewing.remove(run)

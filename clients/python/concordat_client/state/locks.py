@@ -91,6 +91,8 @@ def acquire(
             if session.closings != closings:
                 raise refusal("LEASE_ENDED", f'the client was closed while it waited for the lock "{name}"')
             fence = yield from _fence_of(session, {**request, "lease": lease.id}, lease, joined, deadline, seconds)
+            if fence is not None:
+                lease.mark_holder()
             if fence is not None and not lease.lost.is_set():
                 return Held(name, fence, lease)
             if lease.lost.is_set():

@@ -1,4 +1,4 @@
-"""The `with` blocks of a client's leases and locks, and its ticket effects. `close` waits until they have ended."""
+"""A client's held locks, the `with` blocks of its leases, and its ticket effects. `close` waits until they end."""
 
 from __future__ import annotations
 
@@ -14,14 +14,16 @@ RUNNING_WAIT_SECONDS = 10.0
 
 
 class Work:
-    """One block or effect."""
+    """One block or effect. A lock outside a block has no `caller`, because any thread or task may release it."""
 
-    def __init__(self, caller: Caller) -> None:
+    def __init__(self, caller: Caller | None) -> None:
         self.caller = caller
         self.ended = threading.Event()
 
     def is_blocked_by(self, waiter: Caller) -> bool:
         """Returns whether this work may be unable to continue while `waiter` waits for it."""
+        if self.caller is None:
+            return False
         thread, task = self.caller
         return thread == waiter.thread and (task is None or waiter.task is None or task is waiter.task)
 
@@ -32,7 +34,7 @@ class RunningWork:
     def __init__(self) -> None:
         self._running: set[Work] = set()
 
-    def begin(self, caller: Caller) -> Work:
+    def begin(self, caller: Caller | None) -> Work:
         work = Work(caller)
         self._running.add(work)
         return work

@@ -106,9 +106,11 @@ async function lockAndRun(job: Job, swarm: StateClient, supervisor: Supervisor, 
   const { fence, lease, signal } = held;
   if (session.output.json && !options.quiet) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
   const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => held.leftMs() };
-  // If `runHeld` throws, the lock is not released here. Closing the client then revokes the lease, with a short timeout
-  // because the swarm may be unreachable.
-  const exitCode = await runHeld(hold, args, supervisor, session.env);
+  const exitCode = await runHeld(hold, args, supervisor, session.env).catch((thrown: unknown) => {
+    // The swarm may be unreachable. Closing the client waits only briefly for this release.
+    held.release().catch(() => undefined);
+    throw thrown;
+  });
   await held.release({ timeoutMs: Math.min(options.timeoutMs, options.ttl) }).catch(() => {
     // Only warn, so that the command's exit code is preserved.
     const human = `concordat: the release of ${cellText(name)} was not confirmed. The lock becomes free when its lease expires.`;

@@ -52,12 +52,11 @@ describe('a signed call with an idempotency key', () => {
     expect(await settled(Promise.all(calls))).toEqual([1, 2, 3]);
   });
 
-  it('warns once if the signing key is temporary', async () => {
-    const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
-    await add();
+  it('is rejected before any request if the signing key is temporary', async () => {
+    const execute = jest.spyOn(SignedChannel.prototype, 'execute');
     app = link.client().app('test');
-    expect([await add(), await add()]).toEqual([2, 2]);
-    expect(warned.mock.calls).toEqual([[expect.stringContaining('temporary signing key'), 'ConcordatWarning']]);
+    await expect(add()).rejects.toThrow(/^idempotencyKey: requires a stored signing key.*`keyFile`/);
+    expect(execute).not.toHaveBeenCalled();
   });
 
   it('is rejected if the option is misspelled', async () => {
@@ -66,15 +65,15 @@ describe('a signed call with an idempotency key', () => {
   });
 
   it('names the required protocol in an older swarm', async () => {
-    app = linkOfProtocol(4).client().app('test');
+    app = linkOfProtocol(4).client(OPERATOR.privateKey).app('test');
     await expect(add()).rejects.toThrow('idempotency keys require protocol 5, but this swarm uses protocol 4');
   });
 });
 
-it('does not repeat an unsigned call that could reach another party', async () => {
+it('does not send an unsigned call whose repeat could reach another party', async () => {
   const rules = { revision: 1, owners_by_party: true };
-  const execute = jest.spyOn(UnsignedChannel.prototype, 'execute').mockRejectedValueOnce(LOST).mockResolvedValue(rules);
+  const execute = jest.spyOn(UnsignedChannel.prototype, 'execute').mockResolvedValue(rules);
   app = new SwarmClient({ link }).app('test');
-  await expect(add()).rejects.toThrow('at the same member');
-  expect(execute.mock.calls.map(([{ op }]) => op)).toEqual(['call_app', 'get_quotas']);
+  await expect(add()).rejects.toThrow('belongs to one party');
+  expect(execute.mock.calls.map(([{ op }]) => op)).toEqual(['get_quotas']);
 });

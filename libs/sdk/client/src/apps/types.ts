@@ -64,7 +64,8 @@ type OutputOf<F> = F extends (...args: never) => infer Result ? AppOutput<Result
 export interface AppCallOptions extends CallOptions {
   /**
    * Names the call, in 1 to 512 bytes. For 24 hours, a repeat by the same client returns the first result, so the client
-   * retries by itself until the timeout. Another function or input gives `KEY_REUSED`. Requires protocol 5.
+   * retries by itself until the timeout. Another function or input gives `KEY_REUSED`. Requires protocol 5,
+   * and a stored signing key unless the client is `unverified`.
    */
   readonly idempotencyKey?: string | undefined;
 }

@@ -254,6 +254,7 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
       const waiting = Promise.allSettled([state.lock('a')]);
       await pass(100);
       link.all(conduct);
+      lock.signal.addEventListener('abort', () => void lock.release().catch(() => undefined));
       await settled(client.close());
       expect(await waiting).toMatchObject([{ status: 'rejected' }]);
       await pass(0);

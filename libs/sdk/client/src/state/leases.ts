@@ -39,6 +39,8 @@ interface TrackedLease {
   /** When this client sent the last such request, successful or not. */
   askedAt: Moment;
   revoked?: Promise<void>;
+  /** Set while the program holds a lock with this lease. */
+  endWork?: () => void;
 }
 
 const remainingMs = ({ ttlMs, confirmedAt }: TrackedLease): number => ttlMs - ageMs(confirmedAt);
@@ -55,6 +57,7 @@ export class Leases {
   constructor(
     private readonly channel: Channel,
     private readonly closing: AbortSignal,
+    private readonly running: RunningWork,
   ) {
     channel.members.link.runtime?.onRenewalDue(() => this.renewEach([...this.kept.values()], false));
   }
@@ -95,11 +98,18 @@ export class Leases {
     this.revoking.add(settled);
   }
 
+  /** Makes `close` wait until this lease has ended, because the program works under a lock that it holds with it. */
+  markHolder(id: number): void {
+    const lease = this.kept.get(id);
+    if (lease !== undefined) lease.endWork ??= this.running.begin();
+  }
+
   /**
-   * Revokes all leases when no function is running, because a function may rely on any of them. If a function outlasts
-   * the wait, the leases expire instead. Never rejects.
+   * Revokes all leases when no lock is held and no function is running, because that work may rely on any of them. If
+   * it outlasts the wait, the leases expire instead. Never rejects.
    */
-  async close(running: RunningWork): Promise<void> {
+  async close(): Promise<void> {
+    const { running } = this;
     if (!running.isIdle) {
       for (const { id, ended } of this.kept.values())
         ended.abort(new StateError('LEASE_ENDED', `lease ${id} is ending, because the client is closing`));
@@ -145,10 +155,11 @@ export class Leases {
     return this.kept.has(lease.id);
   }
 
-  private end({ id, ended }: TrackedLease, why: string): void {
+  private end({ id, ended, endWork }: TrackedLease, why: string): void {
     if (!this.kept.delete(id)) return;
     if (this.kept.size === 0) this.sleep();
     ended.abort(new StateError('LEASE_ENDED', `lease ${id} ${why}`));
+    endWork?.();
   }
 
   private async revoke(lease: TrackedLease, { timeoutMs, signal }: CallOptions): Promise<void> {

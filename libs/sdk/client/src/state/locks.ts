@@ -63,6 +63,7 @@ export class Locks {
         // The first request ignores the deadline, so that a free lock is acquired however short `waitMs` is.
         const fence = await this.fenceOf(wanted, { lease, joined }, isFirst ? undefined : wanted.deadline);
         lease.signal.throwIfAborted();
+        this.leases.markHolder(lease.id);
         return heldLock(request.name, fence, lease);
       } catch (thrown) {
         // STATE_FULL can be temporary on a retry: just after an outage, abandoned leases still count against the limits

@@ -8,6 +8,7 @@ import { heartbeatStore } from '../tickets/heartbeat-store';
 import { withTicket } from '../tickets/with-ticket';
 import { Locks } from './locks';
 import { RUNNING_WAIT_MS } from './running-work';
+import type { SwarmState } from './swarm-state';
 import type { HeldLock } from './types';
 
 beforeEach(() => jest.useFakeTimers());
@@ -102,7 +103,7 @@ describe('a client that closes while a function of withLock runs', () => {
     expect([elected, permit, lease].map(({ signal }) => signal.aborted)).toEqual([true, true, true]);
     expect(['b', 'c', 'd'].flatMap(holdersOf)).toEqual([elected.lease, permit.lease, lease.id]);
     end();
-    await settled(closing);
+    await settled(Promise.all([elected.release(), permit.release(), lease.revoke(), closing]));
     expect(['b', 'c', 'd'].flatMap(holdersOf)).toEqual([]);
   });
 
@@ -128,6 +129,45 @@ describe('a client that closes while a function of withLock runs', () => {
     const work = jest.fn();
     expect(await settled(failureOf(state.withLock('a', work)))).toMatchObject(CLOSED);
     expect([work.mock.calls, holdersOf('a')]).toEqual([[], []]);
+  });
+});
+
+describe.each<[string, (state: SwarmState) => Promise<Pick<HeldLock, 'signal' | 'release'>>]>([
+  ['lock', (state) => state.lock('a', { ttlMs: 3_000 })],
+  ['elect', (state) => state.elect('a', 'me', { ttlMs: 3_000 })],
+  ['semaphore', (state) => state.semaphore('a', 2, { ttlMs: 3_000 })],
+  [
+    'acquire',
+    async (state) => {
+      const lease = await state.lease(3_000);
+      await state.acquire('a', lease.id);
+      return { signal: lease.signal, release: () => lease.revoke() };
+    },
+  ],
+])('a client that closes while it holds the result of %s', (_, take) => {
+  async function closeWhileHeld() {
+    const link = linkOfProtocol(3);
+    const client = link.client();
+    const held = await settled(take(client.state));
+    await settled(client.state.put('k', '', { lease: await settled(client.state.lease(3_000)) }));
+    const startMs = performance.now();
+    const closing = client[Symbol.asyncDispose]().then(() => performance.now() - startMs);
+    return { link, held, closing, holders: () => link.state.lock('a').holders.length };
+  }
+
+  it('aborts the signal, and keeps the lock until its release', async () => {
+    const { link, held, closing, holders } = await closeWhileHeld();
+    expect(held.signal.aborted).toBe(true);
+    await pass(6_000);
+    expect(holders()).toBe(1);
+    await settled(held.release());
+    expect(await settled(closing)).toBeLessThan(RUNNING_WAIT_MS);
+    expect([holders(), (await settled(link.client().state.get('k'))).entry]).toEqual([0, null]);
+  });
+
+  it('lets a lock expire that is not released in time', async () => {
+    const { closing, holders } = await closeWhileHeld();
+    expect([await settled(closing), holders(), jest.getTimerCount()]).toEqual([RUNNING_WAIT_MS, 1, 0]);
   });
 });
 

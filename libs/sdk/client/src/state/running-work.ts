@@ -1,9 +1,9 @@
 import { onAbort } from '../swarm/waiting';
 
-/** How long `close` waits for running functions (docs/limits.md). */
+/** How long `close` waits for running functions and held locks (docs/limits.md). */
 export const RUNNING_WAIT_MS = 10_000;
 
-/** The functions that run under a client's locks and tickets. The client stays connected until they have ended. */
+/** A client's held locks, and the functions under its locks and tickets. The client stays connected until they end. */
 export class RunningWork {
   private count = 0;
   private readonly onIdle = new Set<() => void>();
@@ -18,15 +18,23 @@ export class RunningWork {
   /** Runs `work`, unless `closing` has aborted: `close` could then end its wait before `work` has ended. */
   async run<T>(closing: AbortSignal, work: () => T | PromiseLike<T>): Promise<T> {
     closing.throwIfAborted();
-    this.count++;
+    const end = this.begin();
     try {
       return await work();
     } finally {
-      if (--this.count === 0) for (const notify of this.onIdle) notify();
+      end();
     }
   }
 
-  /** Resolves with true when the functions that are running have ended, or with false after RUNNING_WAIT_MS. */
+  /** Counts work until the returned function is called, which must happen exactly once. */
+  begin(): () => void {
+    this.count++;
+    return () => {
+      if (--this.count === 0) for (const notify of this.onIdle) notify();
+    };
+  }
+
+  /** Resolves with true when all work has ended, or with false after RUNNING_WAIT_MS. */
   waitUntilIdle(): Promise<boolean> {
     return new Promise((resolve) => {
       const end = (): void => {

@@ -56,7 +56,7 @@ export class SwarmState {
     private readonly channel: Channel,
     private readonly running = new RunningWork(),
   ) {
-    this.leases = new Leases(channel, this.closing.signal);
+    this.leases = new Leases(channel, this.closing.signal, running);
     this.locks = new Locks(channel, this.leases, this.closing.signal);
   }
 
@@ -356,7 +356,9 @@ export class SwarmState {
     ...surplus: []
   ): Promise<number | null> {
     checkOptions('state.acquire', options, surplus);
-    return (await this.order({ op: 'acquire', name, lease, value: options.value, queue: false }, options)).fence;
+    const { fence } = await this.order({ op: 'acquire', name, lease, value: options.value, queue: false }, options);
+    if (fence !== null) this.leases.markHolder(lease);
+    return fence;
   }
 
   /** Reads the holders and waiters of a lock. The read is linearizable. */
@@ -400,7 +402,7 @@ export class SwarmState {
   close(...surplus: []): Promise<void> {
     checkSurplus('state.close', surplus);
     this.closing.abort(new SwarmError('the client is closed'));
-    return this.leases.close(this.running);
+    return this.leases.close();
   }
 
   private async take(name: string, permits: number, options: LockOptions): Promise<HeldLock> {

@@ -53,7 +53,11 @@ export function connect(options: BrowserConnectOptions, ...surplus: []): SwarmCl
   if (genesis === undefined) return new SwarmClient({ link });
   const primitives = portablePrimitives(genesis.table.signatureScheme);
   const signer = portableClientSigner(genesis, privateKey);
-  const sessions = { createSession: () => portableClientSigner(genesis), isKeyShared: privateKey !== undefined };
+  const sessions = {
+    createSession: () => portableClientSigner(genesis),
+    isKeyShared: privateKey !== undefined,
+    isKeyTemporary: privateKey === undefined,
+  };
   return new SwarmClient({
     link,
     confirmsAtOnce: true,

@@ -65,10 +65,10 @@ describe('the lightweight key-value client', () => {
   });
 
   it('revokes its leases when it closes', async () => {
-    const lock = await client?.state.lock('job');
-    expect(members.state.leases.get(lock?.lease ?? 0)).toBeDefined();
+    const lease = await client?.state.lease(10_000);
+    expect(members.state.leases.get(lease?.id ?? 0)).toBeDefined();
     await client?.close();
-    expect(members.state.leases.get(lock?.lease ?? 0)).toBeUndefined();
+    expect(members.state.leases.get(lease?.id ?? 0)).toBeUndefined();
   });
 
   it('cannot be created for a NATS address, or for a cluster that uses aggregate signatures', () => {

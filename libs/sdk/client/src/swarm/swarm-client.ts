@@ -404,10 +404,11 @@ export class SwarmClient extends Closable {
   }
 
   /**
-   * Ends this client's watches and waits, revokes its leases and locks, and closes its connection.
+   * Ends this client's watches and waits, revokes its leases, and closes its connection. Release your locks first.
    *
-   * If a function of `withLock` or a ticket's effect is running, the client first aborts the signals of its leases and
-   * locks, and waits up to 10 s while it renews them. If a function still runs then, the leases expire instead.
+   * If a lock is still held or a ticket's effect is running, the client first aborts the signals of its leases and
+   * locks. It then waits up to 10 s for their release and for the effect, while it renews the leases. After that time,
+   * the leases expire instead.
    */
   close(...surplus: []): Promise<void> {
     checkSurplus('swarm.close', surplus);

@@ -39,7 +39,11 @@ export function trustOf(genesis: Genesis, primitives: VerifierPrimitives, option
   const id = swarmId(nativeHash, genesis);
   const signerOf = (key = suite.generate().privateKey): ClientSigner =>
     createClientSigner({ suite, privateKey: key, hash: nativeHash, swarmId: id });
-  const sessions = { createSession: () => signerOf(), isKeyShared: privateKey !== undefined };
+  const sessions = {
+    createSession: () => signerOf(),
+    isKeyShared: privateKey !== undefined,
+    isKeyTemporary: privateKey === undefined,
+  };
   return {
     genesis,
     pin,

@@ -53,4 +53,6 @@ export interface Trust extends EpochTrust {
    * this client's.
    */
   readonly isKeyShared?: boolean;
+  /** True if the key of `signer` ends with this connection, so that the program's next run is another client. */
+  readonly isKeyTemporary?: boolean;
 }

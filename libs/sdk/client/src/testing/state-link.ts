@@ -150,6 +150,7 @@ export class StateLink implements SwarmLink {
       signer: signerOf(this.history, privateKey),
       createSession: () => signerOf(this.history),
       isKeyShared: privateKey !== undefined,
+      isKeyTemporary: privateKey === undefined,
     };
     return new SwarmClient({
       link: this,
