@@ -78,6 +78,7 @@ import { SIMULATED_TICKET_KEYS } from './simulated-ticket-keys.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
+import { VERIFIED_LOG } from './verified-log.mjs';
 import { STORED_RESULTS } from './stored-results.mjs';
 import { SUSPENSION } from './suspension.mjs';
 import { CLIENT_CLOSING } from './client-closing.mjs';
@@ -181,6 +182,7 @@ export const MUTANTS = [
   ...TICKET_COMMANDS,
   ...OUTPUT_FILES,
   ...STATE_CLIENT,
+  ...VERIFIED_LOG,
   ...APP_CLIENT,
   ...FAILURES,
   ...SUSPENSION,

@@ -14,6 +14,7 @@ import { verdict } from '../verdict';
 import { AGENT_CALLS, allowTickets, connectAgents } from './agents';
 import { countingEnv, countPerCall } from './call-counts';
 import { type EtcdCallers, etcdCallers } from './etcd-agents';
+import { measureWatchLag } from './watch-lag';
 
 type CallName = keyof typeof AGENT_CALLS;
 
@@ -90,6 +91,7 @@ async function measureLoad({ engine, count, transport, calls, hasGuards, etcd }:
   const folder = mkdtempSync(join(tmpdir(), 'concordat-bench-'));
   const swarms: BuildSwarm[] = [];
   const times: Record<string, object> = {};
+  const watches: Record<string, object> = {};
   const counts: Record<string, object> = {};
   try {
     const groups = [];
@@ -113,6 +115,7 @@ async function measureLoad({ engine, count, transport, calls, hasGuards, etcd }:
       const perCall = await swarm.run(() => countPerCall(swarm, folder, work));
       for (const [side, figures] of Object.entries(perCall) as [string, Record<string, number>][])
         counts[`${name}, ${side}`] = Object.fromEntries(Object.entries(figures).map(([key, n]) => [key, rounded(n)]));
+      watches[`watch during ${name}`] = await swarm.run(() => measureWatchLag(swarm, callers, transport));
     }
   } finally {
     await Promise.all(swarms.map((swarm) => swarm.stop()));
@@ -120,6 +123,7 @@ async function measureLoad({ engine, count, transport, calls, hasGuards, etcd }:
     console.log(`${engine}, ${count} agents over ${transport}. CPU times and counts are for one call.`);
     console.table(times);
     console.table(counts);
+    console.table(watches);
   }
 }
 
@@ -134,7 +138,7 @@ function chosen<Name extends string>(argument: string, known: readonly Name[], w
  * Measures agents that each have their own client and one call in flight, in turns with as many callers of etcd's JSON
  * gateway. Each group of agents gets a new `concordat up`, which is suspended during the other turns. `guards` adds a
  * second swarm with guards. Figures are medians of seven rounds, after a warm-up. A further turn counts signatures and
- * messages. The exit code is 1 if a target is missed.
+ * messages, and a last one measures the lag of a verified watch. The exit code is 1 if a target is missed.
  */
 export async function main(
   etcdBinary = 'none',

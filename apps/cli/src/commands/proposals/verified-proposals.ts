@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { connect, type ConnectOptions, NotDecidedError } from '@concordat/client';
+import { type ConnectOptions, NotDecidedError } from '@concordat/client';
 import { type DecisionProof } from '@concordat/client/verify';
 import { type Genesis, genesisToJson, jsonMeaning, JsonText, writeJson } from '@concordat/protocol';
 import { checkDecision, CliError, EXIT, type ProposalState, readGenesisFile } from '@concordat/tooling';
@@ -40,6 +40,7 @@ export async function verifiedState(
   genesis: Genesis,
   reach: ConnectOptions,
 ): Promise<ProposalState> {
+  const { connect } = await import('../../state/full-client');
   const swarm = await connect({ ...reach, genesis: genesisToJson(genesis) });
   try {
     const { value, valueText, view, certificate, committedBy = [] } = await swarm.decision(id);

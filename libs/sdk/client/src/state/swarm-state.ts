@@ -36,7 +36,7 @@ type Deleted = Promise<{ readonly revision: number; readonly deleted: number }>;
 
 function levelOf({ read, atLeast }: GetOptions, levels: readonly string[]): string {
   checkRevision('atLeast', atLeast);
-  const level = read ?? (atLeast === undefined ? 'latest' : 'any');
+  const level = read ?? 'latest';
   if (!levels.includes(level)) throw invalid('read', `must be one of ${levels.join(', ')}`);
   return level;
 }

@@ -17,10 +17,7 @@ export interface GetOptions extends CallOptions {
    * verifies a Merkle proof against the last stable checkpoint, and requires the genesis.
    */
   readonly read?: 'latest' | 'any' | 'proven' | undefined;
-  /**
-   * The oldest acceptable revision. The call rejects with `FUTURE_REVISION` if the swarm has not reached it. If set,
-   * `read` defaults to `any`.
-   */
+  /** The oldest acceptable revision. The call rejects with `FUTURE_REVISION` if the swarm has not reached it. */
   readonly atLeast?: number | undefined;
 }
 

@@ -1,45 +1,24 @@
-import type { AnswerOf } from '@concordat/api';
 import { ANSWER_MS } from '@concordat/api/routes';
 import { RefusedRequest } from '../ask-members';
-import { parseSerializedValue } from '../json/value-texts';
+import { WATCH_WAIT_MS } from '../state/checked-polls';
 import { isTemporary, UnreachableError } from './errors';
 import { isLockedOut } from './links/access-refusals';
 import { call, type SwarmLink } from './links/link';
-import { framesOf, type LiveFrame, RefusedSocketError } from './live-frames';
+import { framesOf, type LiveFrame, RefusedSocketError, type SocketLike } from './live-frames';
+import type { VerifiedLog } from './verified-log';
 import { onAbort, pause, PAUSE_MS } from './waiting';
+import { parseDecision, type WatchedBatch } from './watched-batch';
 
-type Batch = AnswerOf<'follow_decisions'>['batches'][number];
-type ReportedDecision = Batch['decisions'][number];
-
-/**
- * An executed batch. All members execute batches in the same order, so `watch({ after: cursor })` can resume at any
- * member.
- */
-export interface WatchedBatch extends Batch {
-  /**
-   * The batch's requests. `value_text` is the exact JSON text that was proposed. `value_is_exact` is false if parsing
-   * that text into `value` lost information.
-   */
-  readonly decisions: readonly (ReportedDecision & {
-    readonly value_text?: string;
-    readonly value_is_exact: boolean;
-  })[];
-}
-
-/**
- * The duration of a long poll: how long a member waits for a decision before it responds. It is short because NATS does
- * not report a member that crashes during the request, so only a timeout reveals the crash.
- */
-const WAIT_MS = 2_000;
 /** How many members to try in a row if each reports that it no longer stores the requested decisions. */
 const GONE_TRIES = 8;
+/** How many responses in a row must report a future cursor. Over NATS, one faulty member may respond twice. */
+const FUTURE_TRIES = 3;
 
 const isGone = (thrown: unknown): boolean => thrown instanceof RefusedRequest && thrown.code === 'DECISIONS_GONE';
 
-function parseDecision(decision: ReportedDecision): WatchedBatch['decisions'][number] {
-  const { value, text, isExact } = parseSerializedValue(decision.value, decision.value_encoding);
-  return { ...decision, value, ...(text === undefined ? {} : { value_text: text }), value_is_exact: isExact };
-}
+const isCursorError = ({ code }: LiveFrame): boolean => code === 'DECISIONS_GONE' || code === 'FUTURE_CURSOR';
+const isAboutDecisions = (frame: LiveFrame): boolean =>
+  frame.type === 'decided' || 'decisions' in frame || isCursorError(frame);
 
 /** Runs `read` on a response, and reports any exception as a failure of the member that sent it. */
 function wellFormed<T>(read: () => T): T {
@@ -66,15 +45,15 @@ export async function* untilAny<T>(
   } catch (thrown) {
     if (!ended.signal.aborted) throw thrown;
   } finally {
+    ended.abort();
     for (const forget of listeners) forget();
   }
 }
 
-/** Yields every batch after a cursor, by default starting with the next batch. Rejects with the signal's reason. */
+/** Like `VerifiedLog.follow`, for a client without a genesis. It yields the batches as one member reports them. */
 export async function* followBatches(
   link: SwarmLink,
   after: number | undefined,
-  f: number,
   signal: AbortSignal,
 ): AsyncGenerator<WatchedBatch, void, void> {
   const beyondAll = { after: Number.MAX_SAFE_INTEGER };
@@ -84,12 +63,12 @@ export async function* followBatches(
   for (let pauseMs = PAUSE_MS.first; ;) {
     try {
       const askedMs = performance.now();
-      const question = { after: cursor, wait_ms: WAIT_MS };
-      const answer = await call(link, 'follow_decisions', question, { signal, timeoutMs: 2 * WAIT_MS });
+      const question = { after: cursor, wait_ms: WATCH_WAIT_MS };
+      const answer = await call(link, 'follow_decisions', question, { signal, timeoutMs: 2 * WATCH_WAIT_MS });
       const batches = wellFormed(() =>
         answer.batches.map((each) => ({ ...each, decisions: each.decisions.map(parseDecision) })),
       );
-      if (batches.length === 0 && performance.now() - askedMs < WAIT_MS / 2)
+      if (batches.length === 0 && performance.now() - askedMs < WATCH_WAIT_MS / 2)
         throw new UnreachableError('a member ended the long poll too early, although it had no decisions to report');
       gone = 0;
       future = 0;
@@ -103,10 +82,8 @@ export async function* followBatches(
     } catch (thrown) {
       // A member that caught up by state transfer lacks decisions that other members may still store.
       const mayBeElsewhere = isGone(thrown) && ++gone < GONE_TRIES;
-      // Byzantine members can return a false FUTURE_CURSOR, so report it only after f + 2 such responses in a row. f +
-      // 1 would not be enough, because over NATS one member may respond twice.
       future = thrown instanceof RefusedRequest && thrown.code === 'FUTURE_CURSOR' ? future + 1 : 0;
-      const mayBeReached = future > 0 && future < f + 2;
+      const mayBeReached = future > 0 && future < FUTURE_TRIES;
       if (!isTemporary(thrown) && !mayBeElsewhere && !mayBeReached) throw thrown;
       link.next?.();
       await pause(pauseMs, signal);
@@ -129,27 +106,75 @@ async function findAcceptingMember(link: SwarmLink, signal: AbortSignal): Promis
   }
 }
 
-/** Yields live events, and reconnects to the next member after a failure. Rejects with the signal's reason. */
+/** Yields the items of several sources as they arrive, until one ends. The caller must then abort the others. */
+async function* interleaved<T>(sources: readonly AsyncIterator<T, void>[]): AsyncGenerator<T, void, void> {
+  const ready: { readonly source: AsyncIterator<T, void>; readonly next: Promise<IteratorResult<T, void>> }[] = [];
+  let wake = (): void => undefined;
+  const request = (source: AsyncIterator<T, void>): void => {
+    const next = source.next();
+    const onSettled = (): void => {
+      ready.push({ source, next });
+      wake();
+    };
+    next.then(onSettled, onSettled);
+  };
+  sources.forEach(request);
+  for (;;) {
+    const first = ready.shift();
+    if (first === undefined) await new Promise<void>((resolve) => (wake = resolve));
+    else {
+      const next = await first.next;
+      if (next.done === true) return;
+      yield next.value;
+      request(first.source);
+    }
+  }
+}
+
+/**
+ * Yields live events. With `log`, the `decided` events come from that verified watch instead of the member's socket.
+ * Rejects with the signal's reason, which must abort when the caller stops.
+ */
 export async function* followEvents(
   link: SwarmLink,
-  name: string,
-  events: readonly string[],
+  log: VerifiedLog | undefined,
+  { name, events }: { readonly name: string; readonly events: readonly string[] },
   signal: AbortSignal,
 ): AsyncGenerator<LiveFrame, void, void> {
   if (link.open === undefined)
     throw new TypeError('events() requires HTTP addresses of members; over NATS, subscribe to bft.<swarm>.event.>');
+  const open = link.open.bind(link);
+  const reported = reportedEvents(link, (after) => open(name, { events: events.join(), ...after }), !log, signal);
+  // An empty list selects the default events, which include `decided`.
+  if (log === undefined || (events.length > 0 && !events.includes('decided'))) return yield* reported;
+  // The position is known before the first event, so a caller that proposes after that event gets the decision.
+  const batches = log.follow(await log.position(signal), signal);
+  async function* decided(): AsyncGenerator<LiveFrame, void, void> {
+    for await (const batch of batches) yield { type: 'decided', ...batch };
+  }
+  yield* interleaved([reported, decided()]);
+}
+
+/** Yields the frames of one member, and reconnects to the next member after a failure. */
+async function* reportedEvents(
+  link: SwarmLink,
+  open: (query: { readonly after?: string }) => SocketLike,
+  acceptsDecisions: boolean,
+  signal: AbortSignal,
+): AsyncGenerator<LiveFrame, void, void> {
   let cursor: number | undefined;
   let refusals = 0;
   for (let pauseMs = PAUSE_MS.first; ;) {
     try {
       const after = cursor === undefined ? {} : { after: String(cursor) };
-      for await (const frame of framesOf(link.open(name, { events: events.join(), ...after }), signal)) {
+      for await (const frame of framesOf(open(after), signal)) {
         pauseMs = PAUSE_MS.first;
         refusals = 0;
+        if (!acceptsDecisions && isAboutDecisions(frame)) continue;
         const decisions = wellFormed(() => (frame as Partial<WatchedBatch>).decisions?.map(parseDecision));
         // The member cannot resume at this cursor. Pass its error frame to the caller, and continue from the next
         // decision.
-        if (frame['code'] === 'DECISIONS_GONE' || frame['code'] === 'FUTURE_CURSOR') cursor = undefined;
+        if (isCursorError(frame)) cursor = undefined;
         if (frame.type === 'decided') {
           if (frame['cursor'] !== (cursor ?? Number(frame['cursor']) - 1) + 1)
             throw new UnreachableError(`a member skips the batch after cursor ${String(cursor)}`);

@@ -24,6 +24,7 @@ import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { retryOverloads } from './back-off';
 import { SwarmBallots } from './ballots';
 import { checkJson, parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
+import { confirmedLookUp } from './confirmed-lookup';
 import type { Placed } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
 import {
@@ -35,7 +36,7 @@ import {
   UnprovenError,
   UnreachableError,
 } from './errors';
-import { followBatches, followEvents, untilAny, type WatchedBatch } from './following';
+import { followBatches, followEvents, untilAny } from './following';
 import {
   type AskingOptions,
   call,
@@ -53,7 +54,9 @@ import type { Submitted } from './submitter';
 import type { Proofs } from './proofs';
 import type { Trust } from './trust';
 import { UnsignedProposals } from './unsigned-proposals';
+import type { VerifiedLog } from './verified-log';
 import { pause, TIMEOUT_MS } from './waiting';
+import type { WatchedBatch } from './watched-batch';
 import { Closable } from './disposal';
 
 /** The options of `propose` and `decide`. */
@@ -153,6 +156,7 @@ export class SwarmClient extends Closable {
    */
   private decided = [new Set<string>(), new Set<string>()] as const;
   private readonly proofs: Proofs | undefined;
+  private readonly log: VerifiedLog | undefined;
   private readonly confirmer: EpochConfirmer | undefined;
   private readonly ownBallots: SwarmBallots | undefined;
 
@@ -174,6 +178,7 @@ export class SwarmClient extends Closable {
     if (trust === undefined || access === undefined) return;
     const { proofs, confirmer } = access;
     this.proofs = proofs;
+    this.log = access.log;
     this.signed = new SignedProposals(link, trust, access);
     this.ownBallots = new SwarmBallots(link, trust, proofs, features.closing);
     this.confirmer = confirmer;
@@ -263,18 +268,22 @@ export class SwarmClient extends Closable {
   async decision(proposalId: string, options: Pick<ProposeOptions, 'signal'> = {}, ...surplus: []): Promise<Decision> {
     checkOptions('swarm.decision', options, surplus);
     const { signal } = options;
-    return this.decided.some((ids) => ids.has(proposalId))
-      ? this.decisionElsewhere(proposalId, { signal })
-      : this.lookUp(proposalId, { signal });
+    const { log, proofs } = this;
+    if (this.decided.some((ids) => ids.has(proposalId))) return this.decisionElsewhere(proposalId, { signal });
+    if (proofs === undefined) return this.lookUp(proposalId, { signal });
+    return confirmedLookUp(this.parts.link, proofs.epochs.newest.f, (asking) =>
+      this.lookUp(proposalId, { ...asking, signal }, log),
+    );
   }
 
   /**
    * Yields every executed batch after the cursor `after`, in order. By default it starts with the next batch. The watch
    * survives member failures, and ends when `signal` aborts or the client closes.
    *
-   * The batches come from one member and are not verified. Use `decision` to get a verified certificate.
+   * With a genesis, f + 1 members have signed each batch with its outcomes (Spec §14.7).
    *
-   * @throws A `RefusedRequest` with the code `FUTURE_CURSOR` if the swarm has not reached `after`.
+   * @throws A `RefusedRequest` with the code `FUTURE_CURSOR` if the swarm has not reached `after`, or
+   * `DECISIONS_GONE` if too few members still store the next batch.
    * @example
    * ```ts
    * for await (const batch of swarm.watch())
@@ -287,16 +296,18 @@ export class SwarmClient extends Closable {
   ): AsyncGenerator<WatchedBatch, void, void> {
     checkOptions('swarm.watch', options, surplus);
     const { after, signal } = options;
-    const f = this.proofs?.epochs.newest.f ?? 1;
-    return untilAny([signal, this.features.closing], (ended) => followBatches(this.parts.link, after, f, ended));
+    return untilAny(
+      [signal, this.features.closing],
+      (ended) => this.log?.follow(after, ended) ?? followBatches(this.parts.link, after, ended),
+    );
   }
 
   /**
    * Yields live events of the given types: `proposal`, `phase`, `vote`, `decided`, `view_change`, `member` or `threat`
    * (Spec §13.3). Requires HTTP addresses, and ends when `signal` aborts or the client closes.
    *
-   * If a member fails, the client reconnects to another. `decided` events continue without a gap, but other events may
-   * be missed.
+   * If a member fails, the client reconnects to another. `decided` events continue without a gap, and are verified like
+   * the batches of `watch`. The other events are one member's report, and may be missed.
    */
   events(
     events: readonly string[],
@@ -305,7 +316,9 @@ export class SwarmClient extends Closable {
   ): AsyncGenerator<LiveFrame, void, void> {
     checkOptions('swarm.events', options, surplus);
     const { name = 'client', signal } = options;
-    return untilAny([signal, this.features.closing], (ended) => followEvents(this.parts.link, name, events, ended));
+    return untilAny([signal, this.features.closing], (ended) =>
+      followEvents(this.parts.link, this.log, { name, events }, ended),
+    );
   }
 
   /**
@@ -478,9 +491,9 @@ export class SwarmClient extends Closable {
     return { proposalId, value, valueText, isValueExact, sequence, view, certificate, committedBy: proof.committedBy };
   }
 
-  private async lookUp(proposalId: string, options: Partial<AskingOptions>): Promise<Decision> {
+  private async lookUp(proposalId: string, options: Partial<AskingOptions>, log?: VerifiedLog): Promise<Decision> {
     const answer = await call(this.parts.link, 'get_proposal', { proposal_id: proposalId }, options);
-    return this.read(answer, options.signal, proposalId);
+    return this.read(answer, options.signal, proposalId, log);
   }
 
   /**
@@ -522,9 +535,15 @@ export class SwarmClient extends Closable {
 
   /**
    * Converts a response into a verified decision. The response must be for the proposal id `asked`, if given. This
-   * check is needed because a Byzantine member could return a valid certificate for another proposal.
+   * check is needed because a Byzantine member could return a valid certificate for another proposal. With `log`, the
+   * outcome is verified too.
    */
-  private async read(answer: unknown, signal: AbortSignal | undefined, asked?: string): Promise<Decision> {
+  private async read(
+    answer: unknown,
+    signal: AbortSignal | undefined,
+    asked?: string,
+    log?: VerifiedLog,
+  ): Promise<Decision> {
     const {
       status,
       proposal_id: proposalId,
@@ -541,6 +560,7 @@ export class SwarmClient extends Closable {
     const { sequence, view } = certificate;
     await this.proofs?.waitFor(certificate.epoch, signal);
     const proof = await this.proofs?.check(certificate, proposalId);
+    if (proof !== undefined) await log?.checkOutcome(proof, signal);
     const { value, text, isExact } =
       proof === undefined
         ? parseSerializedValue(fields['decided_value'], fields['value_encoding'])

@@ -109,8 +109,8 @@ export class DecidingLink implements SwarmLink {
         return { executed: this.batches.length, batches, epoch: 0, attestations: signaturesOn(bytes) };
       }
       case 'cluster.epochs': {
-        if (question['nonce'] === undefined) throw new RangeError('this swarm has only one epoch');
-        const nonce = digest(String(question['nonce']));
+        if (typeof question['nonce'] !== 'string') throw new RangeError('this swarm has only one epoch');
+        const nonce = digest(question['nonce']);
         const bytes = confirmationBytes(SWARM_ID, new Committee(table, nativeHash), nonce);
         return { epoch: 0, signatures: signaturesOn(bytes) };
       }
