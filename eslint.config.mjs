@@ -292,6 +292,13 @@ const NO_PROTOCOL_COMPARISON = {
   },
 };
 
+const NO_DIRECT_OUTPUT = {
+  create: (context) => ({
+    "MemberExpression:matches([object.name='console'], [object.name='process'][property.name='stdout'])": (node) =>
+      context.report({ node, message: 'Print through session.output, so that a failed write fails the command.' }),
+  }),
+};
+
 export default defineConfig(
   globalIgnores(['**/node_modules', '**/dist', '**/coverage', '.nx', '.concordat']),
   { linterOptions: { noInlineConfig: true, reportUnusedDisableDirectives: 'error' } },
@@ -342,6 +349,16 @@ export default defineConfig(
       'no-restricted-properties': ['error', NO_DATE_NOW],
       'no-restricted-syntax': ['error', NO_FOR_IN, CONSTANT_MESSAGE, NO_DATE_OF_NOW],
     },
+  },
+  {
+    files: ['apps/cli/src/**/*.ts'],
+    // The supervisor and the MCP proxy speak protocols. The others only examine the stream.
+    ignores: [
+      ...SPECS,
+      'apps/cli/src/{main,output/standard-output,lock/wrapper-process,processes/warden,mcp-proxy/serve-proxy}.ts',
+    ],
+    plugins: { output: { rules: { 'no-direct-output': NO_DIRECT_OUTPUT } } },
+    rules: { 'output/no-direct-output': 'error' },
   },
   {
     files: ['{apps,libs}/**/*.{ts,tsx}'],

@@ -2,13 +2,13 @@ import './lock/at-start';
 import { isatty } from 'node:tty';
 import { VERSION } from '@concordat/api';
 import { EXIT, type ExitCode, messageOf } from '@concordat/tooling';
+import { StandardOutput } from './output/standard-output';
 import { HELPERS } from './processes/helpers';
 
 // Every process of the CLI loads this file, so it imports the code of a command only when that command runs.
 
-// The reader of the output may have exited (a closed terminal, `| head`). That must not fail the command.
-const outClosed = new AbortController();
-process.stdout.on('error', () => outClosed.abort());
+const standardOutput = new StandardOutput();
+// There is no other stream on which this failure could be reported.
 process.stderr.on('error', () => undefined);
 
 /** The commands that scripts run often, and whose compiled code is therefore cached. */
@@ -29,7 +29,8 @@ async function main(args: readonly string[]): Promise<ExitCode> {
   const [first = ''] = args;
   const only = args.length === 1 ? first : '';
   if (only === '--version') {
-    process.stdout.write(`${VERSION}\n`);
+    standardOutput.write(`${VERSION}\n`);
+    await standardOutput.finish();
     return EXIT.done;
   }
   const helper = HELPERS.get(only);
@@ -38,11 +39,13 @@ async function main(args: readonly string[]): Promise<ExitCode> {
   const { runCli } = await import('./program');
   return runCli(args, {
     env: process.env,
-    out: (text) => void process.stdout.write(text),
+    out: (text) => standardOutput.write(text),
+    outData: (part) => standardOutput.writeData(part),
+    finishOut: () => standardOutput.finish(),
     err: (text) => void process.stderr.write(text),
     interactive: process.stderr.isTTY,
     confirm: isatty(0) && isatty(2) ? confirm : undefined,
-    outClosed: outClosed.signal,
+    outClosed: standardOutput.closed,
     redirectWarnings,
     outIsTerminal: process.stdout.isTTY,
     columns: process.stdout.columns || process.stderr.columns || undefined,

@@ -5,6 +5,7 @@ import { loadCommandsFor } from './commands/command-table';
 import { contextOption } from './contexts/selection';
 import { addSwarmDiscovery } from './discovery/swarm-option';
 import { acceptDashedIds } from './arguments/dashed-ids';
+import { assignStandardStreams } from './arguments/file-arguments';
 import { checkArgumentBytes, requireValidPaths } from './arguments/input-encoding';
 import { addHelp, HELP_LAYOUT } from './help/help';
 import { normalizeArguments } from './arguments/normalized-arguments';
@@ -21,14 +22,24 @@ export async function runCli(
   // Look for --json before parsing, so that parse errors are also printed as JSON.
   const end = args.indexOf('--');
   const session = new Session(
-    surroundings,
     new Output(surroundings, args.slice(0, end < 0 ? args.length : end).includes('--json')),
     args,
   );
   surroundings.redirectWarnings?.((message) => session.output.warning(message));
+  const exitCode = await runCommand(session, commands);
+  try {
+    await surroundings.finishOut?.();
+    return exitCode;
+  } catch (thrown) {
+    return reportFailure(thrown, session.output);
+  }
+}
+
+async function runCommand(session: Session, commands: readonly Register[] | undefined): Promise<ExitCode> {
+  const { args } = session;
   try {
     const program = createProgram(session, commands ?? (await loadCommandsFor(args)));
-    checkArgumentBytes(args, surroundings.env);
+    checkArgumentBytes(args, session.env);
     await program.parseAsync(args, { from: 'user' });
     return session.exitCode;
   } catch (thrown) {
@@ -61,6 +72,7 @@ export function createProgram(session: Session, commands: readonly Register[]): 
   acceptDashedIds(program);
   normalizeArguments(program);
   requireValidPaths(program, session.env);
+  assignStandardStreams(program, session);
   addHelp(program);
   return program;
 }

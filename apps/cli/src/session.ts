@@ -22,12 +22,25 @@ export class Session {
   /** The signing keys that were read, by file. A command may connect several times, but a pipe can be read only once. */
   readonly keys = new Map<string, StoredKey>();
 
+  private readonly streamUsers = new Map<string, string>();
+
   constructor(
-    readonly surroundings: Surroundings,
     readonly output: Output,
     /** The command line as it was typed. */
     readonly args: readonly string[] = [],
   ) {}
+
+  get surroundings(): Surroundings {
+    return this.output.surroundings;
+  }
+
+  /** Records that an argument uses standard input or output. Throws a CliError if another one already does. */
+  takeStream(stream: 'input' | 'output', argument: string): void {
+    const other = this.streamUsers.get(stream);
+    if (other !== undefined)
+      throw usageError(`${other} and ${argument} cannot both use standard ${stream}: pass a file instead.`);
+    this.streamUsers.set(stream, argument);
+  }
 
   /** The environment of this process. */
   get env(): Surroundings['env'] {

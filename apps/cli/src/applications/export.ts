@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { appPrefix } from '@concordat/shared-state';
 import { cellText, CliError, EXIT, type ExitCode, usageError } from '@concordat/tooling';
+import { isOutputStream } from '../output/output-target';
 import { type Session } from '../session';
 import { type StateOptions, withRead } from '../state/connection';
 import { currentKeys, writeExport } from '../state/export-file';
@@ -18,7 +19,14 @@ export async function exportData(name: string, options: ExportOptions, session: 
   check({ op: 'get_app', app: name });
   const { timeoutMs, out, force = false } = options;
   // After a bad upgrade, an earlier export may be the only copy of the correct data.
-  if (!force && out !== undefined && existsSync(out) && statSync(out).isFile() && statSync(out).size > 0)
+  if (
+    !force &&
+    out !== undefined &&
+    !isOutputStream(out) &&
+    existsSync(out) &&
+    statSync(out).isFile() &&
+    statSync(out).size > 0
+  )
     throw usageError(`${cellText(out)} exists: choose another file, or add --force to replace it.`);
   const keys = await withRead(options, session, async (swarm) => {
     const read = await currentKeys(swarm, appPrefix(name), timeoutMs);

@@ -24,10 +24,15 @@ export interface RestoreOptions extends OfflineOptions {
 const BATCH_SHARE = 3 / 4;
 
 /** Approves a restore. Rejects with a CliError if approvals are missing, and after `--out`. */
-async function approve(swarm: StateClient, { request }: RestorePlan, options: RestoreOptions): Promise<void> {
+async function approve(
+  swarm: StateClient,
+  { request }: RestorePlan,
+  options: RestoreOptions,
+  { output }: Session,
+): Promise<void> {
   const { out, timeoutMs } = options;
   const change = { kind: 'state', request: { ...request } } as const;
-  if (out !== undefined) return endWithDraft(swarm, change, { ...options, out });
+  if (out !== undefined) return endWithDraft(swarm, change, { ...options, out, output });
   const outcome = await swarm.changes.approve(change, { timeoutMs });
   if (outcome.status !== 'pending') return;
   const advice = 'The others run this command with a copy of the file.';
@@ -101,7 +106,7 @@ export async function restore(
     return false;
   });
   if (!isApproved || options.out !== undefined)
-    await withApprover(options, session, (swarm) => approve(swarm, plan, options));
+    await withApprover(options, session, (swarm) => approve(swarm, plan, options, session));
   const progress = session.output.progress(`Restoring ${keys} keys`);
   const app = await connected(async (swarm) => {
     await sendPages(swarm, plan, limits);

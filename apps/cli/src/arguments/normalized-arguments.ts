@@ -14,7 +14,7 @@ const STATE_KEY = 'key';
 const PATHS = new Set(['file', 'dir', 'folder']);
 
 /** Returns the placeholder of an option, such as `file` for `--genesis <file>`. */
-const placeholderOf = (option: Option): string => /[<[]([^>\].]+)/.exec(option.flags)?.[1] ?? '';
+export const placeholderOf = (option: Option): string => /[<[]([^>\].]+)/.exec(option.flags)?.[1] ?? '';
 
 function normalize(placeholder: string, raw: string): string {
   if (!PATHS.has(placeholder)) return normalizeText(raw);

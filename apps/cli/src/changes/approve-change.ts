@@ -125,7 +125,7 @@ export function approveChange(source: ChangeSource, options: ApprovalOptions, se
   const { out, timeoutMs, expiresIn: lifeMs, force } = options;
   return withApprover(options, session, async (swarm) => {
     const change = typeof source === 'function' ? await source(swarm) : source;
-    if (out !== undefined) return endWithDraft(swarm, change, { ...options, out });
+    if (out !== undefined) return endWithDraft(swarm, change, { ...options, out, output: session.output });
     const outcome = await swarm.changes.approve(change, { timeoutMs, lifeMs, force });
     warnOfQuorum(outcome, session);
     const rest = leftToFree(change, outcome);

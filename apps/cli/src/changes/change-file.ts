@@ -2,13 +2,21 @@ import { isDeepStrictEqual } from 'node:util';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
 import { failureMessage, validateRequest, type ChangeDraft, type SwarmIdentity } from '@concordat/shared-state';
-import { cellText, readGenesisFile, readJson, shellWord, usageError } from '@concordat/tooling';
+import {
+  cellText,
+  isInputStream,
+  readGenesisFile,
+  readJson,
+  shellWord,
+  STANDARD_STREAM,
+  usageError,
+} from '@concordat/tooling';
 import { type Output } from '../output/output';
 import { createJsonOutput, writeJsonOutput } from '../output/output-file';
+import { isOutputStream } from '../output/output-target';
 
 const FORMAT = 'concordat.change.v1';
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
-const OWNER_ONLY = 0o600;
 
 /** An approval or a withdrawal, without its signature. */
 export type UnsignedRequest =
@@ -33,7 +41,10 @@ const toJson = (swarm: SwarmIdentity, content: ChangeFile): object => ({
   ...content,
 });
 
-/** Replaces a change file that was read as `before`. If another signer has changed it since, that version is kept. */
+/**
+ * Replaces a change file that was read as `before`. If another signer has changed it since, that version is kept. The new
+ * version of a stream goes to standard output.
+ */
 export function replaceChangeFile(
   path: string,
   swarm: SwarmIdentity,
@@ -41,14 +52,19 @@ export function replaceChangeFile(
   output: Output,
 ): void {
   const supersedes = (earlier: string): boolean => isDeepStrictEqual(readChangeFile(earlier, swarm), before);
-  writeJsonOutput(path, toJson(swarm, after), { output, supersedes, isPrivate: true });
+  writeJsonOutput(isInputStream(path) ? STANDARD_STREAM : path, toJson(swarm, after), {
+    output,
+    supersedes,
+    isPrivate: true,
+  });
 }
 
 /** Writes a new file for an offline key, and returns the text that names the next steps. Throws a CliError on failure. */
-export function createChangeFile(path: string, genesisFile: string, request: UnsignedRequest): string {
-  createJsonOutput(path, toJson(swarmOf(genesisFile), { request, signatures: [] }), OWNER_ONLY);
-  const file = shellWord(path);
-  return `Wrote ${path}. Run \`concordat operator change sign ${file}\` where the key is, and then \`concordat operator change submit ${file}\`.`;
+export function createChangeFile(path: string, genesisFile: string, request: UnsignedRequest, output: Output): string {
+  createJsonOutput(path, toJson(swarmOf(genesisFile), { request, signatures: [] }), { output });
+  const isStream = isOutputStream(path);
+  const file = isStream ? 'FILE' : shellWord(path);
+  return `Wrote ${isStream ? 'the change file' : path}. Run \`concordat operator change sign ${file}\` where the key is, and then \`concordat operator change submit ${file}\`.`;
 }
 
 /** Reads and validates a change file of the given swarm. Throws a CliError on failure. */

@@ -1,11 +1,13 @@
 import type { OperatorChange } from '@concordat/client';
 import type { StateClient } from '@concordat/client/internal';
 import { CliError, EXIT } from '@concordat/tooling';
+import { type Output } from '../output/output';
 import { createChangeFile } from './change-file';
 
 interface DraftOptions {
   readonly genesis: string;
   readonly out: string;
+  readonly output: Output;
   readonly timeoutMs: number;
   readonly expiresIn?: number;
 }
@@ -16,6 +18,6 @@ export async function endWithDraft(swarm: StateClient, change: OperatorChange, o
   throw new CliError(
     EXIT.done,
     'WRITTEN',
-    createChangeFile(options.out, options.genesis, { op: 'approve_change', ...draft }),
+    createChangeFile(options.out, options.genesis, { op: 'approve_change', ...draft }, options.output),
   );
 }

@@ -14,7 +14,7 @@ jest.mock('../state/connection', () => ({ withSwarm: jest.fn() }));
 const folder = temporaryFolder();
 const start = process.cwd();
 const surroundings = { env: {}, out: jest.fn(), err: jest.fn(), interactive: false };
-const session = new Session(surroundings, new Output(surroundings, false));
+const session = new Session(new Output(surroundings, false));
 const clients = new ClientArguments({ genesis: DEFAULTS.genesis, timeoutMs: 10_000 }, session);
 const idOf = (text: string): Promise<string> => clients.id(text, '--approver', 'grant');
 let member: LoneMember;

@@ -10,7 +10,7 @@ describe('lazy loading of CLI commands', () => {
     async ({ names, load }) => {
       const surroundings = new CapturedSurroundings();
       const program = new Command();
-      (await load())(program, new Session(surroundings, new Output(surroundings, false)));
+      (await load())(program, new Session(new Output(surroundings, false)));
       expect(program.commands.map((command) => command.name())).toEqual(names);
     },
   );

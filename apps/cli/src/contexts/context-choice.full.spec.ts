@@ -77,7 +77,7 @@ const contacted = (): string[] =>
 /** Creates the program with actions that do nothing. */
 function inert(registers: readonly Register[], variables: Env): { program: Command; session: Session } {
   const surroundings = new CapturedSurroundings(variables);
-  const session = new Session(surroundings, new Output(surroundings, false));
+  const session = new Session(new Output(surroundings, false));
   jest.spyOn(session, 'action').mockReturnValue(() => Promise.resolve());
   return { program: createProgram(session, registers), session };
 }

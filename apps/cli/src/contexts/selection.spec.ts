@@ -40,7 +40,7 @@ function sessionFor({ env, files, fields }: Case): Session {
   }
   const variables = JSON.stringify({ HOME: 'ROOT/home', TMPDIR: 'ROOT', ...env }).replaceAll('ROOT', root);
   const surroundings = new CapturedSurroundings(JSON.parse(variables) as Case['env']);
-  return new Session(surroundings, new Output(surroundings, false));
+  return new Session(new Output(surroundings, false));
 }
 
 describe("the command, in the cases of the clients' resolvers", () => {

@@ -4,6 +4,7 @@ import { nativeHash } from '@concordat/crypto';
 import { isUp, readAddresses, type Addresses } from '@concordat/local-swarm';
 import { swarmId, unlessThrown } from '@concordat/protocol';
 import {
+  isInputStream,
   isSamePath,
   readGenesisFile,
   realPath,
@@ -68,13 +69,9 @@ export function rememberSwarm(path: string, env: Surroundings['env']): void {
   });
 }
 
-/**
- * Returns the swarm's name and id from a genesis file, or undefined if it is unreadable. Pipes are skipped, because
- * they can be read only once and the command needs the content.
- */
+/** Returns the swarm's name and id from a genesis file, or undefined if it is unreadable. */
 export const identityIn = (file: string): Pick<KnownSwarm, 'name' | 'id'> | undefined =>
   unlessThrown(() => {
-    if (!statSync(file).isFile()) return undefined;
     const genesis = readGenesisFile(file);
     return { name: genesis.swarm, id: swarmId(nativeHash, genesis) };
   });
@@ -83,9 +80,10 @@ export const identityIn = (file: string): Pick<KnownSwarm, 'name' | 'id'> | unde
 export async function swarmIn(path: string, isHere = true): Promise<KnownSwarm | undefined> {
   const folder = realPath(path);
   const addresses = readAddresses(folder);
-  const identity = addresses
-    ? { name: addresses.swarm, id: addresses.swarm_id }
-    : identityIn(join(folder, 'genesis.json'));
+  const genesis = join(folder, 'genesis.json');
+  // A pipe that the user has not named could block forever.
+  if (addresses === undefined && isInputStream(genesis)) return undefined;
+  const identity = addresses ? { name: addresses.swarm, id: addresses.swarm_id } : identityIn(genesis);
   if (identity === undefined) return undefined;
   const swarm = { ...identity, folder, isHere };
   if (await isUp(folder)) return { ...swarm, state: 'running', addresses };

@@ -93,7 +93,7 @@ type Naming = Partial<Record<Part | 'swarm' | 'witness' | 'CONCORDAT_URL' | 'NAT
 async function partsFound(naming: Naming): Promise<Map<string, string | undefined>> {
   const { CONCORDAT_URL = '', NATS_URL = '', ...inOptions } = naming;
   const surroundings = new CapturedSurroundings({ ...env, CONCORDAT_URL, NATS_URL });
-  const session = new Session(surroundings, new Output(surroundings, false));
+  const session = new Session(new Output(surroundings, false));
   const found = new Map<string, string | undefined>();
   const tried = new Set<string>();
   const ifAny = async <T>(work: () => T | Promise<T>): Promise<T | undefined> => {

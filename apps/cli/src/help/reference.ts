@@ -143,7 +143,7 @@ function oldNameBlocks(entries: readonly Entry[]): string[] {
 /** Returns the Markdown of `docs/commands.md`. The text depends only on the command definitions. */
 export async function commandReference(): Promise<string> {
   const surroundings: Surroundings = { env: {}, interactive: false, out: () => undefined, err: () => undefined };
-  const program = createProgram(new Session(surroundings, new Output(surroundings, false)), await loadAllCommands());
+  const program = createProgram(new Session(new Output(surroundings, false)), await loadAllCommands());
   const groups = Object.entries(COMMAND_GROUPS).map(([heading, group]) => ({
     heading,
     entries: entriesOf(program, program.name(), { [heading]: group }),

@@ -2,6 +2,7 @@ import { closeSync, constants as files, openSync, writeFileSync } from 'node:fs'
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 import { type ExitCode } from '@concordat/tooling';
+import { keepBlocking } from '../output/standard-output';
 import { recordDescriptors } from './descriptors';
 import { ignoredSignals } from './ignored-signals';
 
@@ -54,14 +55,6 @@ export function ignoreSignals(signals: readonly NodeJS.Signals[]): void {
  */
 function restoreDefaultAction(signal: NodeJS.Signals): void {
   process.on(signal, () => undefined).removeAllListeners(signal);
-}
-
-/**
- * Makes an output stream blocking again. Node.js sets pipes to non-blocking, and every other process that writes to the
- * pipe shares that flag.
- */
-function keepBlocking(stream: NodeJS.WriteStream): void {
-  (stream as { _handle?: { setBlocking?: (isBlocking: boolean) => void } })._handle?.setBlocking?.(true);
 }
 
 /**

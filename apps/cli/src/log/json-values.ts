@@ -1,11 +1,9 @@
-import { closeSync, openSync, readSync } from 'node:fs';
 import { fileDecoder, JsonFileError } from '@concordat/crypto';
 import { endOfValue, skipSpace } from '@concordat/protocol';
-import { CliError, EXIT, messageOf, systemCode, usageError } from '@concordat/tooling';
+import { CliError, EXIT, inputChunks, messageOf, systemCode, usageError } from '@concordat/tooling';
 
 /** The maximum length of one JSON text. The longest is a header, which may contain an epoch chain. */
 export const VALUE_LENGTH_MAX = 64 * 1024 * 1024;
-const CHUNK_BYTES = 64 * 1024;
 
 /** Returns the error for a malformed export. */
 export const notAnExport = (path: string, reason: string): CliError =>
@@ -39,14 +37,9 @@ export function* jsonValuesIn(path: string): Generator<string> {
 }
 
 function* chunksOf(path: string): Generator<{ readonly chunk: string; readonly isLast: boolean }> {
-  const buffer = Buffer.alloc(CHUNK_BYTES);
-  let descriptor: number | undefined;
   try {
-    descriptor = openSync(path, 'r');
     let decode: ReturnType<typeof fileDecoder> | undefined;
-    for (let isLast = false; !isLast;) {
-      const bytes = fill(buffer, descriptor);
-      isLast = bytes.length < buffer.length;
+    for (const { bytes, isLast } of inputChunks(path)) {
       decode ??= fileDecoder(bytes);
       yield { chunk: decode(bytes, isLast), isLast };
     }
@@ -54,15 +47,5 @@ function* chunksOf(path: string): Generator<{ readonly chunk: string; readonly i
     const problem =
       thrown instanceof JsonFileError ? thrown.message : `cannot be read (${systemCode(thrown) ?? messageOf(thrown)})`;
     throw usageError(`the log ${path} ${problem}.`, { cause: thrown });
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
   }
-}
-
-/** Reads until the buffer is full or the file ends. A pipe may return a few bytes at a time. */
-function fill(buffer: Buffer, descriptor: number): Buffer {
-  let length = 0;
-  for (let count = -1; count !== 0 && length < buffer.length; length += count)
-    count = readSync(descriptor, buffer, length, buffer.length - length, null);
-  return buffer.subarray(0, length);
 }

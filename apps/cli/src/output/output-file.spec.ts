@@ -22,7 +22,7 @@ let folder: string;
 let warnings: string[];
 const file = (name = 'out'): string => join(folder, name);
 const read = (path = file()): string => readFileSync(path, 'utf8');
-const output = { warning: (message: string) => void warnings.push(message) };
+const output = { warning: (message: string) => void warnings.push(message), data: jest.fn() };
 const write = (text: string, options: Partial<OutputOptions> = {}, path = file()): void =>
   writeOutput(path, text, { output, ...options });
 const others = (): string[] => readdirSync(folder).filter((name) => name !== 'out');
@@ -171,7 +171,7 @@ describe('an output file', () => {
 
   it('is refused if it must be new, and another run creates it first', () => {
     jest.spyOn(fs, 'fsyncSync').mockImplementationOnce(() => writeFileSync(file(), 'concurrent'));
-    expect(() => createJsonOutput(file(), 1)).toThrow('already exists');
+    expect(() => createJsonOutput(file(), 1, { output })).toThrow('already exists');
     expect([read(), others()]).toEqual(['concurrent', []]);
   });
 });
@@ -194,6 +194,11 @@ describe('the source of the command', () => {
       .map((name) => name.replaceAll('\\', '/'))
       .filter((name) => /(?<!\.spec)\.ts$/.test(name) && !name.startsWith('testing/'))
       .filter((name) => WRITES.test(read(join(source, name))));
-    expect(writers.sort()).toEqual([...EXEMPT, 'output/earlier-file.ts', 'output/output-file.ts']);
+    expect(writers.sort()).toEqual([
+      ...EXEMPT,
+      'output/earlier-file.ts',
+      'output/output-file.ts',
+      'output/standard-output.ts',
+    ]);
   });
 });

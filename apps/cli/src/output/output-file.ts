@@ -17,32 +17,46 @@ import { unlessThrown } from '@concordat/protocol';
 import { usageError, writing } from '@concordat/tooling';
 import { claim, isNameFixed, type Replacement, replaceByRename, replaceInPlace, type Supersedes } from './earlier-file';
 import { type Output } from './output';
-import { targetOf } from './output-target';
+import { isDescriptorPath, isOutputStream, isStandardOutput, targetOf } from './output-target';
 
 /** How an output file is written. */
 export interface OutputOptions {
-  readonly output: Pick<Output, 'warning'>;
+  readonly output: Pick<Output, 'warning' | 'data'>;
   /** Without it, only an empty or identical file is replaced. */
   readonly supersedes?: Supersedes;
-  /** The mode of a new file, before the umask. A file that replaces another one gets that file's mode. */
-  readonly mode?: number;
+  /**
+   * True if the file has none of the swarm's values, so that a new one follows the umask. Otherwise only its owner can
+   * read it. A file that replaces another one gets that file's mode.
+   */
+  readonly isPublic?: true;
   /** True if only the owner may read the file, whatever the mode of an earlier file was. */
   readonly isPrivate?: true;
+  /** True if the content may still be discarded. A stream then gets nothing before the commit. */
+  readonly isProvisional?: true;
 }
 
 type Sink = Pick<DraftFile, 'write' | 'close'> & { commit(): void };
 
-const ANYBODY = 0o666;
+const modeOf = ({ isPublic }: OutputOptions): number => (isPublic ? 0o666 : 0o600);
 
 const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
-/** A pipe or device cannot be replaced, so it receives the parts directly. */
-function deviceSink(path: string): Sink {
-  const descriptor = openSync(path, 'w');
+/** A stream cannot be replaced, so it receives the parts directly. */
+function streamSink(path: string, { output }: OutputOptions): Sink {
+  const nothing = (): void => undefined;
+  if (isStandardOutput(path)) return { write: (part) => output.data(part), commit: nothing, close: nothing };
+  const descriptor = openSync(path, isDescriptorPath(path) ? 'a' : 'w');
+  return { write: (part) => writeFileSync(descriptor, part), commit: nothing, close: () => closeSync(descriptor) };
+}
+
+function delayed(sink: Sink): Sink {
+  const parts: (string | Uint8Array)[] = [];
   return {
-    write: (part) => writeFileSync(descriptor, part),
-    commit: () => undefined,
-    close: () => closeSync(descriptor),
+    write: (part) => void parts.push(part),
+    commit() {
+      for (const part of parts) sink.write(part);
+    },
+    close: () => sink.close(),
   };
 }
 
@@ -53,7 +67,8 @@ function copyAccess(earlier: Stats, file: string): void {
   unlessThrown(() => chownSync(file, earlier.uid, -1));
 }
 
-function fileSink(target: string, { output, supersedes, mode = ANYBODY, isPrivate }: OutputOptions): Sink {
+function fileSink(target: string, options: OutputOptions): Sink {
+  const { output, supersedes, isPrivate } = options;
   const earlier = isPrivate ? undefined : statSync(target, { throwIfNoEntry: false });
   const mayWriteInPlace = earlier !== undefined;
   const onKept = (kept: string): void =>
@@ -64,7 +79,7 @@ function fileSink(target: string, { output, supersedes, mode = ANYBODY, isPrivat
     close: () => draft.close(),
   });
   try {
-    return sinkOf(new DraftFile(target, isPrivate || earlier !== undefined ? {} : { mode }), (replacement) => {
+    return sinkOf(new DraftFile(target, earlier === undefined ? { mode: modeOf(options) } : {}), (replacement) => {
       if (earlier !== undefined) copyAccess(earlier, replacement.draft);
       replaceByRename(replacement);
     });
@@ -87,7 +102,8 @@ export class OutputFile implements Disposable {
     options: OutputOptions,
   ) {
     const target = targetOf(path);
-    this.sink = writing(path, () => (target === undefined ? deviceSink(path) : fileSink(target, options)));
+    const sink = writing(path, () => (target === undefined ? streamSink(path, options) : fileSink(target, options)));
+    this.sink = target === undefined && options.isProvisional ? delayed(sink) : sink;
   }
 
   write(part: string | Uint8Array): void {
@@ -115,10 +131,10 @@ export function writeOutput(path: string, content: string | Uint8Array, options:
 export const writeJsonOutput = (path: string, value: unknown, options: OutputOptions): void =>
   writeOutput(path, jsonText(value), options);
 
-/** Writes a value as indented JSON to a file that must not exist yet. Throws a CliError on failure. */
-export function createJsonOutput(path: string, value: unknown, mode = ANYBODY): void {
+/** Writes a value as indented JSON to a stream, or to a file that must not exist yet. Throws a CliError on failure. */
+export function createJsonOutput(path: string, value: unknown, options: OutputOptions): void {
   const create = (): boolean => {
-    const draft = new DraftFile(path, { mode });
+    const draft = new DraftFile(path, { mode: modeOf(options) });
     let claimed: string | undefined;
     try {
       draft.write(jsonText(value));
@@ -130,7 +146,8 @@ export function createJsonOutput(path: string, value: unknown, mode = ANYBODY): 
     }
     return claimed !== undefined;
   };
-  if (existsSync(path) || !writing(path, create)) throw usageError(`${path} already exists: choose another file.`);
+  if (isOutputStream(path)) writeJsonOutput(path, value, options);
+  else if (existsSync(path) || !writing(path, create)) throw usageError(`${path} already exists: choose another file.`);
 }
 
 /** In a read-only directory, no earlier content can be kept, so only an empty file can be written. */
@@ -148,6 +165,7 @@ function probe(target: string): void {
  * that cannot be repeated.
  */
 export function checkOutput(path: string): void {
+  if (isStandardOutput(path)) return;
   const target = targetOf(path);
   // Opening a pipe would wait for its reader, and closing it would end that reader's input.
   writing(path, () => (target === undefined ? accessSync(path, constants.W_OK) : probe(target)));

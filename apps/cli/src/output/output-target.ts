@@ -1,7 +1,7 @@
-import { closeSync, lstatSync, openSync, readlinkSync, readSync, realpathSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, lstatSync, openSync, readlinkSync, readSync, realpathSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { unlessThrown } from '@concordat/protocol';
-import { usageError, writing } from '@concordat/tooling';
+import { isInputStream, STANDARD_STREAM, usageError, writing } from '@concordat/tooling';
 
 const START_BYTES = 256;
 
@@ -10,6 +10,33 @@ const IDENTITIES = [
   ['a private key', /^\W*format\W+concordat\.key\.v|^\s*(S[UAO][A-Z2-7]{56}\b|-----BEGIN [A-Z ]*(PRIVATE KEY|JWT))/],
   ['a genesis', /^\W*format\W+concordat\.genesis\.v/],
 ] as const;
+
+/** The names of a process's own descriptors. Their files belong to the caller, so they keep their names and content. */
+const DESCRIPTOR_PATH = /^\/(dev|proc\/self)\/fd\/\d+$/;
+
+export const isDescriptorPath = (path: string): boolean => DESCRIPTOR_PATH.test(path);
+
+/** A device such as /dev/null stores nothing that messages could damage, so it counts only under a descriptor's name. */
+function isOpenAs(descriptor: number, alias: string, path: string): boolean {
+  if (path === alias || (isDescriptorPath(path) && path.endsWith(`/${descriptor}`))) return true;
+  const isSame = (): boolean => {
+    const named = statSync(path, { bigint: true });
+    const open = fstatSync(descriptor, { bigint: true });
+    return !named.isCharacterDevice() && named.ino !== 0n && named.ino === open.ino && named.dev === open.dev;
+  };
+  return unlessThrown(isSame) === true;
+}
+
+/** Returns true for `-`, and for any path of the file or pipe to which standard output leads. */
+export const isStandardOutput = (path: string): boolean => path === STANDARD_STREAM || isOpenAs(1, '/dev/stdout', path);
+
+export const isStandardError = (path: string): boolean =>
+  path === '/dev/stderr' || (!isStandardOutput(path) && isOpenAs(2, '/dev/stderr', path));
+
+/** Returns true if an output is written in place: standard output, another descriptor, a pipe or a device. */
+export function isOutputStream(path: string): boolean {
+  return isStandardOutput(path) || isDescriptorPath(path) || isInputStream(path);
+}
 
 function followLinks(path: string): string {
   if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
@@ -28,16 +55,13 @@ function startOf(file: string): string {
 
 function regularFileAt(path: string): string | undefined {
   if (path === '') throw new Error('the file name is empty');
-  const existing = statSync(path, { throwIfNoEntry: false });
-  if (existing?.isDirectory() === true) throw new Error('EISDIR');
-  if (existing?.isFile() === false) return undefined;
-  const file = followLinks(path);
-  // `/dev/stdout` can lead to a file that no longer has a name.
-  return existing?.nlink === 0 && file !== path ? undefined : file;
+  if (isOutputStream(path)) return undefined;
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new Error('EISDIR');
+  return followLinks(path);
 }
 
 /**
- * Returns the regular file that a write to `path` creates or replaces, or undefined for a pipe or device. Throws a
+ * Returns the regular file that a write to `path` creates or replaces, or undefined for a stream. Throws a
  * CliError for a directory, a private key or a genesis.
  */
 export function targetOf(path: string): string | undefined {

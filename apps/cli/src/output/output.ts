@@ -1,4 +1,4 @@
-import { inSignedOrder, type CliError, type Progress, type Reporter } from '@concordat/tooling';
+import { inSignedOrder, withoutControls, type CliError, type Progress, type Reporter } from '@concordat/tooling';
 import { jsonLine } from './json-line';
 import { startSpinner } from './spinner';
 
@@ -7,6 +7,10 @@ export interface Surroundings {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Writes to standard output. */
   readonly out: (text: string) => void;
+  /** Writes a part of a data file to standard output. Throws a CliError on failure. */
+  readonly outData?: (part: string | Uint8Array) => void;
+  /** Waits for all writes to standard output. Rejects with a CliError if one has failed. */
+  readonly finishOut?: () => Promise<void>;
   /** Writes to standard error. */
   readonly err: (text: string) => void;
   /** True when standard error is a terminal. */
@@ -17,7 +21,7 @@ export interface Surroundings {
   readonly columns?: number | undefined;
   /** Asks the user a yes-or-no question. Absent unless standard input and standard error are terminals. */
   readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
-  /** Aborts when the reader of standard output has closed it. */
+  /** Aborts when the reader of standard output has closed it, or a write has failed. */
   readonly outClosed?: AbortSignal;
   /** Sends the client library's warnings to `print`, in place of the format of Node.js. */
   readonly redirectWarnings?: (print: (message: string) => void) => void;
@@ -25,11 +29,32 @@ export interface Surroundings {
 
 /** Prints a command's output: results to standard output, and everything else to standard error. */
 export class Output implements Reporter {
+  /** After `reserveForData`, its `out` writes to standard error. */
+  surroundings: Surroundings;
+
   constructor(
-    readonly surroundings: Surroundings,
+    private readonly original: Surroundings,
     /** True for `--json`, which prints one JSON value per line. */
     readonly json: boolean,
-  ) {}
+  ) {
+    this.surroundings = original;
+  }
+
+  /** Leaves standard output to a data file. From now on, results go to standard error too (Spec §20.13). */
+  reserveForData(): void {
+    const { original } = this;
+    this.surroundings = { ...original, out: original.err, outIsTerminal: original.interactive };
+  }
+
+  /** Writes a part of a data file to standard output. A terminal gets it escaped. Throws a CliError on failure. */
+  data(part: string | Uint8Array): void {
+    const { out, outData, outIsTerminal } = this.original;
+    const text = (): string => Buffer.from(part).toString();
+    this.reserveForData();
+    if (outIsTerminal === true) out(inSignedOrder(text()).replace(/[^\n\t]+/g, withoutControls));
+    else if (outData === undefined) out(text());
+    else outData(part);
+  }
 
   /** Prints the command's result: `value` with `--json`, otherwise the text from `human`. */
   result(value: unknown, human: () => string): void {

@@ -35,6 +35,7 @@ import { assess, type Sample } from './assessment';
 import { waitForMember, noMemberReachable } from './reachability';
 import { OperatorSigner } from './operator-signer';
 import { OrchestratorApi } from './orchestrator-api';
+import { isOutputStream } from '../output/output-target';
 
 /** How long an orchestrator that has loaded may need to respond and to reach a member. */
 const CONNECT_MAX_MS = 30_000;
@@ -62,7 +63,8 @@ const SAMPLE_EVERY_MS = 1_000;
 /** The maximum number of samples kept for the whole monitoring period. */
 const SAMPLES_MAX = 2_000;
 
-const pageOf = (report: string): string => `${report.replace(/\.json$/, '')}.html`;
+const pageOf = (report: string): string | undefined =>
+  isOutputStream(report) ? undefined : `${report.replace(/\.json$/, '')}.html`;
 
 /** Monitors a running swarm and writes a security report. Starts the guards if they are not already running. */
 export class Protection {
@@ -90,7 +92,7 @@ export class Protection {
 
   async run(): Promise<ExitCode> {
     const { nats, outputReport } = this.options;
-    for (const file of [outputReport, pageOf(outputReport)]) checkOutput(file);
+    for (const file of [outputReport, pageOf(outputReport)]) if (file !== undefined) checkOutput(file);
     if (nats !== undefined) await waitForMember(this.genesis, nats);
     const running = await this.running();
     const guards = running === undefined ? await this.deploy() : undefined;
@@ -257,17 +259,18 @@ export class Protection {
     const assessment = assess({ status, events, committee, timeline: this.timeline, monitoredMs });
     const { output } = this.session;
     const page = pageOf(file);
-    writeJsonOutput(file, assessment, { output });
+    writeJsonOutput(file, assessment, { output, isPublic: true });
     // Import lazily: the chart library is as large as the rest of the CLI, and other commands do not need it.
     const { reportPage } = await import('./report');
-    writeOutput(page, reportPage(assessment), { output });
+    if (page !== undefined) writeOutput(page, reportPage(assessment), { output, isPublic: true });
     if (status.consensus.connected_nodes.length === 0)
       throw noMemberReachable(this.genesis, `any more (${file} contains the observations so far)`);
     const { highest_threat_level: highest } = assessment.threat_analysis;
     const summary = { report: file, page, threat_level: status.security.threat_level, highest_threat_level: highest };
     output.result(
       summary,
-      () => `Threat level ${status.security.threat_level}, highest observed ${highest}. See ${file} and ${page}.`,
+      () =>
+        `Threat level ${status.security.threat_level}, highest observed ${highest}.${page === undefined ? '' : ` See ${file} and ${page}.`}`,
     );
     return EXIT.done;
   }

@@ -69,7 +69,10 @@ async function download(api: HttpApi, claimed: number, request: SnapshotRequest,
     const saved = peekSnapshot(earlier);
     return saved?.swarmId === swarm_id && saved.sequence <= sequence;
   };
-  using saving = request.file === undefined ? undefined : new OutputFile(file, { output, supersedes, isPrivate: true });
+  using saving =
+    request.file === undefined
+      ? undefined
+      : new OutputFile(file, { output, supersedes, isPrivate: true, isProvisional: true });
   saving?.write(snapshotHead(header));
   for (let from = 0; !verifier.isComplete;) {
     const page = await api.call('list_snapshot_records', { base, sequence, from });

@@ -9,7 +9,7 @@ import {
 import { checkSuccessorProtocol, predecessorOf, readSnapshot, type Snapshot } from '@concordat/recovery';
 import { commandLine, type SnapshotStart, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
-import { endOf, onSnapshot } from './snapshot-check';
+import { endOf, onSnapshot, snapshotIn } from './snapshot-check';
 
 /** The options of a founding command that concern a start from a snapshot. */
 export interface SnapshotStartOptions extends SnapshotStart {
@@ -38,7 +38,7 @@ export function foundSuccessor(
   const { stoppedAt = Date.now(), protocolVersion = PROTOCOL_VERSION, scheme = 'ed25519' } = options;
   if (!supports(protocolVersion, 'snapshotSuccessors'))
     throw usageError('--from-snapshot requires protocol 3: omit --protocol-version.');
-  const snapshot = onSnapshot(file, () => readSnapshot(file, { maxEpochAge: Infinity }));
+  const snapshot = onSnapshot(file, () => readSnapshot(snapshotIn(file), { maxEpochAge: Infinity }));
   const { signatureScheme } = snapshot.genesis.table;
   if (scheme !== signatureScheme)
     throw usageError(

@@ -2,8 +2,18 @@ import { verdictOf } from '@concordat/client/internal';
 import { CertificateError, type DecisionRefusal } from '@concordat/client/verify';
 import { nativeHash } from '@concordat/crypto';
 import { type Genesis, swarmId } from '@concordat/protocol';
-import { readSnapshot, type Snapshot, type SnapshotTrust } from '@concordat/recovery';
-import { cellText, CliError, EXIT, renderFields, systemCode, usageError, type ExitCode } from '@concordat/tooling';
+import { readSnapshot, type Snapshot, type SnapshotSource, type SnapshotTrust } from '@concordat/recovery';
+import {
+  cellText,
+  CliError,
+  EXIT,
+  type ExitCode,
+  isInputStream,
+  readBytes,
+  renderFields,
+  systemCode,
+  usageError,
+} from '@concordat/tooling';
 import { type Session } from '../session';
 import { describeRefusal } from '../verification/verification';
 
@@ -30,9 +40,12 @@ export function onSnapshot<T>(file: string, use: () => T): T {
   }
 }
 
+/** A pipe is read into memory, because a command may need its content twice. Throws a CliError on failure. */
+export const snapshotIn = (file: string): SnapshotSource => (isInputStream(file) ? readBytes(file, 'file') : file);
+
 /** Verifies a snapshot file offline. Throws a CliError if it cannot be read. */
 export const checkSnapshot = (file: string, trust: SnapshotTrust): Snapshot | DecisionRefusal =>
-  onSnapshot(file, () => verdictOf(() => readSnapshot(file, trust)));
+  onSnapshot(file, () => verdictOf(() => readSnapshot(snapshotIn(file), trust)));
 
 /** Returns a snapshot's last sequence and its log time, for messages. */
 export const endOf = ({ sequence, logTime }: Snapshot): string =>

@@ -5,7 +5,7 @@ import { pinOf } from '../arguments/epoch-pin';
 import { type Session } from '../session';
 import { type StateOptions } from '../state/connection';
 import { fetchSnapshot, membersOf } from './fetch-snapshot';
-import { endOf, onSnapshot, trustIn } from './snapshot-check';
+import { endOf, onSnapshot, snapshotIn, trustIn } from './snapshot-check';
 
 /** The keys at one revision. `warning` is set unless a quorum confirmed that they are current. */
 export interface ExportedKeys {
@@ -34,7 +34,7 @@ export async function keysInSnapshot(
   const snapshot =
     file === undefined
       ? await fetchSnapshot(membersOf(options, session), { genesis, trust }, session)
-      : onSnapshot(file, () => readSnapshot(file, trust));
+      : onSnapshot(file, () => readSnapshot(snapshotIn(file), trust));
   const { state } = snapshot;
   const warning = `no quorum confirmed that this export is current. It is the verified state after ${endOf(snapshot)}, so later writes and deletions may be missing.`;
   return { revision: state.revision, entries: entriesOf(state, prefix), warning };

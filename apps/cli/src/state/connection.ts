@@ -198,6 +198,10 @@ export function withWrite<T>(
   return withSwarm(options, session, async (swarm) => {
     const { endWithDraft } = await import('../changes/draft');
     const { changes } = swarm;
-    return endWithDraft(swarm, await changes.of((captured) => write({ ...captured, changes })), { ...options, out });
+    return endWithDraft(swarm, await changes.of((captured) => write({ ...captured, changes })), {
+      ...options,
+      out,
+      output: session.output,
+    });
   });
 }

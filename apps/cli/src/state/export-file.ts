@@ -1,5 +1,5 @@
 import { type StateClient } from '@concordat/client/internal';
-import { EXIT, type ExitCode } from '@concordat/tooling';
+import { EXIT, type ExitCode, STANDARD_STREAM } from '@concordat/tooling';
 import { OutputFile } from '../output/output-file';
 import { type Session } from '../session';
 import type { ExportedKeys } from '../snapshot/snapshot-keys';
@@ -42,17 +42,12 @@ export function writeExport(
       yield `${JSON.stringify({ key, value, ...rest })}\n`;
     }
   }
-  if (out === undefined) for (const line of lines()) session.surroundings.out(session.output.displayed(line));
-  else {
-    const supersedes = header === undefined ? supersedesKeys : supersedesAppExport(header.app);
-    using file = new OutputFile(out, { output: session.output, supersedes });
-    for (const some of chunked(lines())) file.write(some);
-    file.commit();
-  }
+  const supersedes = header === undefined ? supersedesKeys : supersedesAppExport(header.app);
+  using file = new OutputFile(out ?? STANDARD_STREAM, { output: session.output, supersedes, isPrivate: true });
+  for (const some of chunked(lines())) file.write(some);
+  file.commit();
   if (warning !== undefined) session.output.event({ event: 'may_be_stale', message: warning }, `warning: ${warning}`);
   const summary = { exported, revision, ...(warning !== undefined && { may_be_stale: true }) };
-  const human = `${exported} exported, revision ${revision}`;
-  if (out === undefined) session.output.event(summary, human);
-  else session.output.result(summary, () => human);
+  session.output.result(summary, () => `${exported} exported, revision ${revision}`);
   return EXIT.done;
 }

@@ -1,8 +1,8 @@
 import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { findJsonSyntaxError } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
-import { cellText, usageError } from '@concordat/tooling';
-import { readSaved, sourceName, STANDARD_INPUT, validationErrorOf } from './user-input';
+import { cellText, STANDARD_STREAM, usageError } from '@concordat/tooling';
+import { readSaved, sourceName, validationErrorOf } from './user-input';
 
 /** A key and value to import. */
 export interface Pair {
@@ -102,7 +102,8 @@ export function readImport(text: string, source: string, prefix = ''): Imported 
 
 /** Applies `readImport` to a file, or to standard input. */
 export async function readImportFile(file: string, prefix: string): Promise<Imported> {
-  if (file === STANDARD_INPUT && process.stdin.isTTY) throw usageError('standard input is a terminal: specify a file.');
+  if (file === STANDARD_STREAM && process.stdin.isTTY)
+    throw usageError('standard input is a terminal: specify a file.');
   return readImport(await readSaved(file, FILE_BYTES_MAX), sourceName(file), prefix);
 }
 

@@ -6,7 +6,7 @@ import { sameSwarmCommand } from './same-swarm';
 
 function commandWith(options: Partial<StateOptions>, env: Record<string, string> = {}): string | undefined {
   const surroundings = new CapturedSurroundings(env);
-  const session = new Session(surroundings, new Output(surroundings, false));
+  const session = new Session(new Output(surroundings, false));
   return sameSwarmCommand({ genesis: '/g', timeoutMs: 1, ...options }, session)(['ticket', 'list'], 'client');
 }
 

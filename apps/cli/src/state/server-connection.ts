@@ -60,7 +60,6 @@ class Locator {
   key: StoredKey | undefined;
   private keyFile: string | undefined;
   private genesisFile: string | undefined;
-  private pipedGenesis: Genesis | undefined;
 
   /**
    * Throws a CliError if the specified key cannot be used. The key is read only once, because it may come from a pipe.
@@ -82,8 +81,7 @@ class Locator {
     this.command.setOptionValue('genesis', this.genesisFile);
     await this.aim();
     const options = this.command.opts<StateOptions>();
-    const genesis = this.pipedGenesis ?? readGenesisFile(options.genesis);
-    if (!statSync(options.genesis).isFile()) this.pipedGenesis = genesis;
+    const genesis = readGenesisFile(options.genesis);
     // Keep using this swarm from now on, even if another swarm later becomes the only running one.
     this.genesisFile = options.genesis;
     const scheme = genesis.table.signatureScheme;

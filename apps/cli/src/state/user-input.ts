@@ -1,14 +1,10 @@
-import { createReadStream } from 'node:fs';
 import { fileText } from '@concordat/crypto';
 import { BOUNDS, validateRequest, failureMessage } from '@concordat/shared-state';
-import { CliError, messageOf, systemCode, usageError } from '@concordat/tooling';
+import { fileStep, inputBytes, messageOf, STANDARD_STREAM, usageError } from '@concordat/tooling';
 import { duration } from '../arguments/duration';
 import { integer } from '../arguments/options';
 
 // Parses and validates user input for the shared-state commands, before any request is sent.
-
-/** The file name that selects standard input. */
-export const STANDARD_INPUT = '-';
 
 /** Parses the time to live of a lease. */
 export const ttl = duration(BOUNDS.ttlMsMin, BOUNDS.ttlMsMax);
@@ -37,29 +33,15 @@ export function check(request: object): void {
 }
 
 /** Returns the name of an input file for use in messages. */
-export const sourceName = (file: string): string => (file === STANDARD_INPUT ? 'standard input' : file);
+export const sourceName = (file: string): string => (file === STANDARD_STREAM ? 'standard input' : file);
 
-/**
- * Reads a file or standard input. Enforces the size limit while reading, because the size of a pipe is not known in
- * advance.
- */
+/** Reads a file, a pipe or standard input. Rejects with a CliError if it is unreadable or too large. */
 export async function readSource(file: string, bytesMax: number, sizeAdvice = ''): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  try {
-    for await (const chunk of (file === STANDARD_INPUT
-      ? process.stdin
-      : createReadStream(file)) as AsyncIterable<Buffer>) {
-      bytes += chunk.length;
-      if (bytes > bytesMax) throw usageError(`${sourceName(file)} has more than ${bytesMax} bytes${sizeAdvice}.`);
-      chunks.push(chunk);
-    }
-  } catch (thrown) {
-    if (thrown instanceof CliError) throw thrown;
-    const reason = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`${sourceName(file)} cannot be read (${reason}).`, { cause: thrown });
-  }
-  return Buffer.concat(chunks);
+  const bytes = await Promise.try(fileStep<Buffer | undefined>, `${sourceName(file)} cannot be read`, () =>
+    inputBytes(file, bytesMax),
+  );
+  if (bytes === undefined) throw usageError(`${sourceName(file)} has more than ${bytesMax} bytes${sizeAdvice}.`);
+  return bytes;
 }
 
 /**

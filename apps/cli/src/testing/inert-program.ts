@@ -8,7 +8,7 @@ import { CapturedSurroundings } from './captured';
 /** Creates the real program, but with actions that fail instead of running. */
 export function inertProgram(registers: readonly Register[]): Command {
   const surroundings = new CapturedSurroundings();
-  const session = new Session(surroundings, new Output(surroundings, false));
+  const session = new Session(new Output(surroundings, false));
   session.action = () => () => Promise.reject(new Error('the action must not run'));
   return createProgram(session, registers);
 }

@@ -4,7 +4,7 @@ import { actionDigest, type TicketRequest, type TicketAction } from '@concordat/
 import { checkedArgumentsSize } from '@concordat/client/internal';
 import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { canonicalArguments, COST_RULE, TICKET_BOUNDS } from '@concordat/shared-state';
-import { cellText, makeFile, readText, usageError, writing } from '@concordat/tooling';
+import { cellText, isInputStream, makeFile, readText, usageError, writing } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { integer } from '../arguments/options';
 import { toCliError, type StateOptions } from '../state/connection';
@@ -120,7 +120,7 @@ export const readSalt = (file: string): string => readText(file, 'salt', SALT_BY
 
 function keptSalt(file: string): string {
   writing(`the salt file ${file}`, () => {
-    if (!existsSync(file)) makeFile(file, `${randomBytes(24).toString('base64url')}\n`);
+    if (!isInputStream(file) && !existsSync(file)) makeFile(file, `${randomBytes(24).toString('base64url')}\n`);
   });
   return readSalt(file);
 }

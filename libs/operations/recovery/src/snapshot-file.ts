@@ -14,28 +14,33 @@ const FIRST_LINE = asciiBytes(`${SNAPSHOT_FORMAT}\n`);
 /** The maximum size of a record. The largest record is the header, with its epoch chain. */
 const RECORD_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Calls `use` with a function that reads the file's next bytes, and with one that returns whether any are left. */
-function reading<T>(file: string, use: (take: (count: number) => Buffer, hasMore: () => boolean) => T): T {
-  const descriptor = openSync(file, 'r');
+/** The path of a regular file, or the content of a pipe. */
+export type SnapshotSource = string | Buffer;
+
+/** Calls `use` with a function that reads the next bytes, and with one that returns whether any are left. */
+function reading<T>(source: SnapshotSource, use: (take: (count: number) => Buffer, hasMore: () => boolean) => T): T {
+  const from = typeof source === 'string' ? openSync(source, 'r') : source;
   try {
-    let left = fstatSync(descriptor).size;
+    const size = typeof from === 'number' ? fstatSync(from).size : from.length;
+    let at = 0;
     const take = (count: number): Buffer => {
       must(count <= RECORD_BYTES_MAX, `a record has ${count} bytes, but the limit is ${RECORD_BYTES_MAX}`);
-      const bytes = Buffer.alloc(Math.min(count, left));
-      must(readSync(descriptor, bytes) === count, 'it is truncated');
-      left -= count;
+      const bytes = Buffer.alloc(Math.min(count, size - at));
+      must((typeof from === 'number' ? readSync(from, bytes) : from.copy(bytes, 0, at)) === count, 'it is truncated');
+      at += count;
       return bytes;
     };
-    return use(take, () => left > 0);
+    return use(take, () => at < size);
   } finally {
-    closeSync(descriptor);
+    if (typeof from === 'number') closeSync(from);
   }
 }
 
-/** Returns true if the path names a readable regular file that starts like a snapshot. Never consumes a pipe. */
-export function isSnapshotFile(file: string): boolean {
+/** Returns true if the source is readable, and starts like a snapshot. Never consumes a pipe. */
+export function isSnapshotFile(source: SnapshotSource): boolean {
   try {
-    return statSync(file).isFile() && reading(file, (take) => take(FIRST_LINE.length).equals(FIRST_LINE));
+    if (typeof source === 'string' && !statSync(source).isFile()) return false;
+    return reading(source, (take) => take(FIRST_LINE.length).equals(FIRST_LINE));
   } catch {
     return false;
   }
@@ -52,8 +57,8 @@ export const peekSnapshot = (file: string): Pick<Snapshot, 'swarmId' | 'sequence
   );
 
 /** Reads and verifies a snapshot file. Throws a CertificateError if it is invalid, or the file system's error. */
-export const readSnapshot = (file: string, trust: SnapshotTrust): Snapshot =>
-  reading(file, (take, hasMore) => {
+export const readSnapshot = (source: SnapshotSource, trust: SnapshotTrust): Snapshot =>
+  reading(source, (take, hasMore) => {
     must(take(FIRST_LINE.length).equals(FIRST_LINE), `it does not start with ${SNAPSHOT_FORMAT}`);
     const next = (): Buffer => take(take(4).readUInt32BE());
     const verifier = new SnapshotVerifier(parseExactly(next().toString()), trust);

@@ -21,6 +21,7 @@ import {
 } from '@concordat/protocol';
 import { usageError } from './errors';
 import { readJson } from './input-file';
+import { isInputStream } from './input-stream';
 import { fileStep } from './output-file';
 
 /** Maximum size of a genesis file. A genesis with a thousand members is smaller than 1 MiB. */
@@ -104,7 +105,7 @@ export function readGenesisFile(path: string): Genesis {
     throw usageError(
       "the server at the given address does not respond, or is not part of the local swarm in this directory: pass the genesis of the server's swarm with --genesis, or choose a local swarm with --swarm.",
     );
-  if (!existsSync(path)) {
+  if (!isInputStream(path) && !existsSync(path)) {
     const where =
       'a local swarm stores it in the data directory of `concordat up` (--data, default .concordat/<swarm>); select that swarm with --swarm';
     throw usageError(`the genesis ${path} cannot be read (ENOENT): ${where}.`);

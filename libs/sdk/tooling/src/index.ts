@@ -35,6 +35,7 @@ export {
 export { createGenesis, genesisText, readGenesisFile, UNNAMED_GENESIS, writeGenesisFile } from './genesis-file';
 export { HttpApi, type ChangeState, type HttpCallOptions, type ProposalState } from './http-api';
 export { hasFormat, placeIn, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';
+export { inputBytes, inputChunks, isInputStream, isStandardInput, STANDARD_STREAM } from './input-stream';
 export { aborted, FORCE_STOP_AFTER_MS, processLifetime, type Lifetime } from './lifetime';
 export { createMemberKeys, keyFileOf, localNodeId, makeKey, OPERATOR_KEY, readMemberKey } from './member-keys';
 export { fileStep, writing } from './output-file';

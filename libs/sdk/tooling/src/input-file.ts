@@ -1,9 +1,10 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { fileJson, fileText, lineOfField } from '@concordat/crypto';
 import { systemCode } from '@concordat/files';
 import { tryParseJson } from '@concordat/protocol';
 import { CliError, messageOf, usageError } from './errors';
+import { inputBytes, isInputStream, STANDARD_STREAM } from './input-stream';
 
 /** Maximum size of an epoch chain file. A larger file is rejected before it is parsed. */
 const CHAIN_BYTES_MAX = 256 * 1024 * 1024;
@@ -14,18 +15,22 @@ const SWARM_KEY_BYTES_MAX = 1024 * 1024;
 /** Maximum size of a ballot record file. */
 const BALLOT_BYTES_MAX = 64 * 1024 * 1024;
 
+const subject = (file: string, what: string): string =>
+  `the ${what} ${file === STANDARD_STREAM ? 'on standard input' : file}`;
+
 /**
- * Reads a file. `what` names the kind of file in error messages. Throws a CliError if the file is unreadable or too
- * large.
+ * Reads a file, a pipe or standard input. `what` names the kind of file in error messages. Throws a CliError if the file
+ * is unreadable or too large.
  */
 export function readBytes(file: string, what: string, bytesMax = Infinity): Buffer {
   try {
-    const { size } = statSync(file);
-    if (size > bytesMax) throw usageError(`the ${what} ${file} has ${size} bytes, but the limit is ${bytesMax}.`);
-    return readFileSync(file);
+    const size = isInputStream(file) ? 0 : statSync(file).size;
+    const bytes = size > bytesMax ? undefined : inputBytes(file, bytesMax);
+    if (bytes !== undefined) return bytes;
+    throw usageError(`${subject(file, what)} has ${size || 'more'} bytes, but the limit is ${bytesMax}.`);
   } catch (thrown) {
     if (thrown instanceof CliError) throw thrown;
-    throw usageError(`the ${what} ${file} cannot be read (${systemCode(thrown) ?? messageOf(thrown)}).`, {
+    throw usageError(`${subject(file, what)} cannot be read (${systemCode(thrown) ?? messageOf(thrown)}).`, {
       cause: thrown,
     });
   }
@@ -36,7 +41,7 @@ function readWith<T>(read: (bytes: Uint8Array) => T, file: string, what: string,
   try {
     return read(bytes);
   } catch (thrown) {
-    throw usageError(`the ${what} ${file} ${messageOf(thrown)}.`, { cause: thrown });
+    throw usageError(`${subject(file, what)} ${messageOf(thrown)}.`, { cause: thrown });
   }
 }
 

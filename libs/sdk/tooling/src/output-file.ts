@@ -1,11 +1,12 @@
 import { systemCode } from '@concordat/files';
-import { messageOf, usageError } from './errors';
+import { CliError, messageOf, usageError } from './errors';
 
 /** Converts an error of the file system into a CliError, whose message is `failure` and the error's code. */
 export function fileStep<T>(failure: string, act: () => T): T {
   try {
     return act();
   } catch (thrown) {
+    if (thrown instanceof CliError && thrown.code === 'CANNOT_WRITE') throw thrown;
     throw usageError(`${failure} (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
   }
 }

@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { replaceFile } from '@concordat/files';
 import { type Genesis, type Predecessor, PREDECESSOR_SNAPSHOT } from '@concordat/protocol';
 import { usageError } from './errors';
+import { readBytes } from './input-file';
+import { isInputStream } from './input-stream';
 import { fileStep } from './output-file';
 
 /** The snapshot from which a new swarm starts. Both fields are absent for a swarm that starts empty. */
@@ -22,6 +24,9 @@ export function checkSnapshotStart(folder: string, asked: SnapshotStart, { prede
 export function keepSnapshot(folder: string, { fromSnapshot }: SnapshotStart): void {
   if (fromSnapshot === undefined) return;
   fileStep(`${fromSnapshot} cannot be copied to ${folder}`, () =>
-    replaceFile(join(folder, PREDECESSOR_SNAPSHOT), { copyOf: fromSnapshot }),
+    replaceFile(
+      join(folder, PREDECESSOR_SNAPSHOT),
+      isInputStream(fromSnapshot) ? readBytes(fromSnapshot, 'snapshot') : { copyOf: fromSnapshot },
+    ),
   );
 }

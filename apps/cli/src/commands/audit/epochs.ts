@@ -48,7 +48,7 @@ function saveChain(path: string, chain: EpochChainJson, output: Output): void {
   const supersedes = supersedesJson(chain, ({ changes }) =>
     changes.every(({ table }, at) => isDeepStrictEqual(table, chain.changes[at]?.table)),
   );
-  writeJsonOutput(path, chain, { output, supersedes });
+  writeJsonOutput(path, chain, { output, supersedes, isPublic: true });
 }
 
 const describeEpochs = ({ all }: Epochs): string =>

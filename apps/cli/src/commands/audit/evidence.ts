@@ -28,6 +28,7 @@ import { maxEpochAgeOption, subjectToken } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { writeOutput } from '../../output/output-file';
 import { serverOption, type ServerOptions, type Session } from '../../session';
+import { isOutputStream } from '../../output/output-target';
 
 type EvidenceEntry = AnswerOf<'list_evidence'>['evidence'][number];
 
@@ -117,7 +118,8 @@ async function save(
 ): Promise<void> {
   if (out === undefined) return;
   const bytes = await evidenceBytes(proof, genesis, () => Promise.resolve(across));
-  writeOutput(out, out.endsWith('.json') ? readableEvidence(bytes, genesis, across) : bytes, { output });
+  const isJson = out.endsWith('.json') || isOutputStream(out);
+  writeOutput(out, isJson ? readableEvidence(bytes, genesis, across) : bytes, { output });
 }
 
 async function checkFile(

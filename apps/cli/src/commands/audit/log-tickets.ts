@@ -129,6 +129,7 @@ async function listOfFile(file: string, { query, options, session, take }: Listi
 }
 
 async function list(file: string | undefined, options: TicketsOptions, session: Session): Promise<ExitCode> {
+  if (options.csv === true) session.takeStream('output', '--csv');
   const format = formatOf(options, session);
   const listing: Listing = {
     query: queryOf(options),

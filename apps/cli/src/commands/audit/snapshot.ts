@@ -8,6 +8,7 @@ import { genesisOption } from '../../discovery/parts';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { fetchSnapshot, membersOf, type SnapshotRequest } from '../../snapshot/fetch-snapshot';
 import { checkSnapshot, printSnapshot, trustIn } from '../../snapshot/snapshot-check';
+import { isOutputStream } from '../../output/output-target';
 
 interface SnapshotOptions extends ServerOptions, PinOptions {
   readonly genesis: string;
@@ -45,9 +46,9 @@ function requestOf(options: SnapshotOptions, session: Session): SnapshotRequest 
 }
 
 async function save(file: string, options: SnapshotOptions, session: Session): Promise<ExitCode> {
-  if (existsSync(file) && !isSnapshotFile(file))
-    throw usageError(`${file} exists and is not a snapshot: choose another file.`);
-  const saved = peekSnapshot(file);
+  const exists = !isOutputStream(file) && existsSync(file);
+  if (exists && !isSnapshotFile(file)) throw usageError(`${file} exists and is not a snapshot: choose another file.`);
+  const saved = exists ? peekSnapshot(file) : undefined;
   const request = { ...requestOf(options, session), file, savedSequence: saved?.sequence ?? 0 };
   if (saved !== undefined && saved.swarmId !== request.trust.swarmId)
     throw usageError(`${file} is a snapshot of another swarm (${saved.swarmId}): choose another file.`);

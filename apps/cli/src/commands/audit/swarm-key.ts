@@ -37,9 +37,9 @@ export function registerSwarmKey(program: Command, session: Session): void {
         const proof = checkSwarmKeyOf(key, genesis, { chain: await fetchChain(api, genesis) });
         if (!proof.holds)
           throw new CliError(EXIT.no, 'SWARM_KEY_REFUSED', `the swarm key is invalid: ${proof.reason}.`);
-        if (options.out !== undefined) writeJsonOutput(options.out, key, { output });
+        if (options.out !== undefined) writeJsonOutput(options.out, key, { output, isPublic: true });
         if (options.checkpoint !== undefined)
-          writeJsonOutput(options.checkpoint, await api.call('get_checkpoint'), { output });
+          writeJsonOutput(options.checkpoint, await api.call('get_checkpoint'), { output, isPublic: true });
         output.result(key, () => describeKey(proof));
         return EXIT.done;
       }),

@@ -33,7 +33,7 @@ import { checkReceipt, checkReceiptArguments, isReceipt, printReceipt } from '..
 import { readArguments } from '../../ticket/user-input';
 import { printRecordVerdict } from '../coordination/ballot';
 import { printEvidenceVerdict } from './evidence';
-import { checkSnapshot, printSnapshot, trustIn } from '../../snapshot/snapshot-check';
+import { checkSnapshot, printSnapshot, snapshotIn, trustIn } from '../../snapshot/snapshot-check';
 
 interface VerifyOptions extends ServerOptions, PinOptions {
   readonly genesis: string;
@@ -83,7 +83,7 @@ export function registerVerify(program: Command, session: Session): void {
 async function verify(file: string, options: VerifyOptions, session: Session): Promise<ExitCode> {
   const { epochs, maxEpochAge, swarmKey } = options;
   const pin = pinOf(options, session);
-  if (isSnapshotFile(file)) {
+  if (isSnapshotFile(snapshotIn(file))) {
     if (options.argumentsFile !== undefined) throw usageError(ONLY_FOR_RECEIPTS);
     return printSnapshot(checkSnapshot(file, trustIn(readGenesisFile(options.genesis), { maxEpochAge, pin })), session);
   }

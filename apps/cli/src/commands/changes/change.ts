@@ -177,7 +177,7 @@ function withdraw(id: string, options: ApprovalOptions, session: Session): Promi
     throw new CliError(
       EXIT.done,
       'WRITTEN',
-      createChangeFile(out, options.genesis, { op: 'withdraw_change', id, revision }),
+      createChangeFile(out, options.genesis, { op: 'withdraw_change', id, revision }, session.output),
     );
   });
 }

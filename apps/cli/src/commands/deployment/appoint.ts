@@ -54,7 +54,10 @@ function signFile(out: string, options: AppointOptions, session: Session): ExitC
       `${keyFile} is not the key of an operator in the genesis ${options.genesis}. An operator that was added later must omit --out.`,
     );
   const appointee = { nodeId, role, publicKey: keyOf(options), until };
-  writeOutput(out, appointmentText(appointWith(operator, genesis, appointee)), { output: session.output });
+  writeOutput(out, appointmentText(appointWith(operator, genesis, appointee)), {
+    output: session.output,
+    isPublic: true,
+  });
   const end = new Date(until).toISOString();
   session.output.result({ file: out, node_id: nodeId, role, until: end }, () =>
     renderFields([

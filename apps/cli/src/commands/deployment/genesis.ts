@@ -41,6 +41,8 @@ import { ignoreKeyFile } from '../../output/ignored-key';
 import { type Session } from '../../session';
 import { warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { foundingOptions } from '../../arguments/founding-options';
+import { writeOutput } from '../../output/output-file';
+import { isOutputStream } from '../../output/output-target';
 
 interface GenesisOptions extends SwarmForm, OperatorForm {
   readonly swarm: string;
@@ -117,7 +119,8 @@ export function registerGenesis(program: Command, session: Session): void {
 function makeGenesis(options: GenesisOptions, session: Session): ExitCode {
   const { out, operator, guard: guards, scheme } = options;
   // A refusal after the keys are generated would leave keys that belong to no swarm.
-  if (out !== undefined && existsSync(out)) throw usageError(`${out} already exists; a genesis is never overwritten.`);
+  if (out !== undefined && !isOutputStream(out) && existsSync(out))
+    throw usageError(`${out} already exists; a genesis is never overwritten.`);
   const keyFiles = operatorFilesOf(options);
   const operatorThreshold = foundingThreshold(options, operator.length + keyFiles.length);
   const settings = settingsOf(options, countOf(options), options.f);
@@ -130,7 +133,8 @@ function makeGenesis(options: GenesisOptions, session: Session): ExitCode {
     session.surroundings.out(genesisText(genesis));
     return EXIT.done;
   }
-  writeGenesisFile(out, genesis);
+  if (isOutputStream(out)) writeOutput(out, genesisText(genesis), { output: session.output });
+  else writeGenesisFile(out, genesis);
   const id = swarmId(nativeHash, genesis);
   const { f } = genesis.table;
   const value = { file: out, swarm: genesis.swarm, swarm_id: id, nodes: members.length, f };

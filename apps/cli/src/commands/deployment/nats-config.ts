@@ -8,6 +8,7 @@ import { genesisOption } from '../../discovery/parts';
 import { hostName, names, subjectToken } from '../../arguments/options';
 import { writeOutput } from '../../output/output-file';
 import { type Session } from '../../session';
+import { isOutputStream } from '../../output/output-target';
 
 const CONFIG_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -132,9 +133,9 @@ function write(options: NatsConfigOptions, session: Session): ExitCode {
     session.surroundings.out(text);
     return EXIT.done;
   }
-  new Files().folder(dirname(out));
+  if (!isOutputStream(out)) new Files().folder(dirname(out));
   const supersedes = (earlier: string): boolean => source !== undefined && readConfig(earlier) === source;
-  writeOutput(out, text, { output: session.output, supersedes, mode: 0o600 });
+  writeOutput(out, text, { output: session.output, supersedes });
   session.output.result({ file: out, server, identities: users }, () =>
     renderFields([
       ['configuration', out],

@@ -56,7 +56,7 @@ export function registerSecrets(program: Command, session: Session): void {
     .description(
       'Restore the identity directories from the output of `kubectl get secret -l concordat/identities=PREFIX -o json`.',
     )
-    .argument('<file>', 'file with the output of kubectl; /dev/stdin for a pipe')
+    .argument('<file>', 'file with the output of kubectl; - for standard input')
     .requiredOption('--out <dir>', 'directory to write the identities to')
     .action(
       session.action((file: string, { out }: { readonly out: string }) => {

@@ -53,7 +53,11 @@ export function registerProveKey(program: Command, session: Session): void {
       session.action(({ key, nodeId, genesis: genesisFile, out }: ProveOptions) => {
         const genesis = readGenesisFile(genesisFile);
         const proof = proveMemberKey(genesis, nodeId, readKeyFor(key, genesis.table.signatureScheme));
-        createJsonOutput(out, { format: FORMAT, swarm_id: swarmOf(genesisFile).swarmId, ...proof });
+        createJsonOutput(
+          out,
+          { format: FORMAT, swarm_id: swarmOf(genesisFile).swarmId, ...proof },
+          { output: session.output, isPublic: true },
+        );
         session.output.result(
           { file: out, ...proof },
           () => `Wrote ${out}. It contains no secret: send it to the operators.`,

@@ -39,8 +39,9 @@ import { apiOf } from '../../member-api';
 import { writeJsonOutput } from '../../output/output-file';
 import { serverOption, type Session } from '../../session';
 import { checkNotInFuture } from '../../snapshot/found-successor';
-import { onSnapshot, trustIn } from '../../snapshot/snapshot-check';
+import { onSnapshot, snapshotIn, trustIn } from '../../snapshot/snapshot-check';
 import { describeSuccession, knownChains, type KnownEpochOptions, pinsOf } from '../../verification/succession-check';
+import { isOutputStream } from '../../output/output-target';
 
 interface SucceedOptions extends KnownEpochOptions {
   readonly genesis: string;
@@ -103,7 +104,7 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
   const signed = sign(draft, before, { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) });
   const status = examineSuccession(signed, genesis, primitives, { maxEpochAge });
   const supersedes = (earlier: string): boolean => isDeepStrictEqual(draftIn(earlier), begun);
-  writeJsonOutput(out, signed, { output: session.output, supersedes, mode: 0o644 });
+  writeJsonOutput(out, signed, { output: session.output, supersedes, isPublic: true });
   return printStatus(status, out, session);
 }
 
@@ -116,7 +117,7 @@ function snapshotFor({ predecessor, table }: Genesis, genesis: Genesis, options:
   if (predecessor === undefined)
     throw usageError(`the swarm of ${successor} starts with an empty state: create it with --from-snapshot ${file}.`);
   return onSnapshot(file, () => {
-    const snapshot = readSnapshot(file, trustIn(genesis, { maxEpochAge }));
+    const snapshot = readSnapshot(snapshotIn(file), trustIn(genesis, { maxEpochAge }));
     checkNotInFuture(predecessor.stoppedAt, snapshot);
     checkSuccessorProtocol(snapshot, protocolOf(table));
     initialStateFor(predecessor, snapshot);
@@ -135,7 +136,7 @@ function checkLastEpoch({ genesis, chain, sequence }: Snapshot, known: EpochChai
 
 /** Returns the unverified succession that other operators have begun, or undefined if the file does not exist. */
 function draftIn(file: string): JointSuccession | undefined {
-  if (!existsSync(file)) return undefined;
+  if (isOutputStream(file) || !existsSync(file)) return undefined;
   if (hasFormat(readText(file, 'succession'), JOINT_SUCCESSION_FORMAT))
     return readJson(file, 'succession') as JointSuccession;
   throw usageError(`${file} exists, and is not a succession that takes more signatures: choose another --out.`);

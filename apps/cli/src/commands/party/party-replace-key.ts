@@ -123,15 +123,15 @@ async function propose(
   named: NamedClient,
   client: AdmittedClient,
   request: ReplaceClientKey,
-  options: ReplaceOptions & { readonly out: string },
+  options: ReplaceOptions & { readonly out: string; readonly output: Output },
 ): Promise<AdmittedClient> {
   const { sponsor } = named;
-  const { out, changeFile } = options;
+  const { out, changeFile, output } = options;
   const change = await changeFor(sponsor, client, request);
   const rest = afterwards(named, client, out, options);
   if (changeFile !== undefined) {
     const draft = await sponsor.swarm.withClient(({ changes }, limits) => changes.prepare(change, limits));
-    const written = createChangeFile(changeFile, join(out, 'genesis.json'), { op: 'approve_change', ...draft });
+    const written = createChangeFile(changeFile, join(out, 'genesis.json'), { op: 'approve_change', ...draft }, output);
     throw new CliError(EXIT.done, 'WRITTEN', `${written} ${rest}`);
   }
   const outcome = await approve(sponsor, change, await operatorKeyOf(named, options));
@@ -152,7 +152,7 @@ async function replaceKey(named: NamedClient, given: ReplaceOptions, output: Out
   if (expired !== undefined) output.warning(`${expired}.`);
   const request = prepareReplacement(sponsor, before, options);
   const isRepeated = before.state === 'admitted' && before.key === request.key;
-  const client = isRepeated ? before : await propose(named, before, request, options);
+  const client = isRepeated ? before : await propose(named, before, request, { ...options, output });
   await finishReplacement(sponsor, client, out);
   // The directory may be left from an earlier replacement, and the user may want to replace its key because it leaked.
   if (isRepeated && (options.request === undefined || options.changeFile !== undefined))

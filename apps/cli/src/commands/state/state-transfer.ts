@@ -1,10 +1,10 @@
 import { type StateClient } from '@concordat/client/internal';
-import { CliError, EXIT, messageOf, type ExitCode } from '@concordat/tooling';
+import { CliError, EXIT, type ExitCode, messageOf, STANDARD_STREAM } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { type Session } from '../../session';
 import type { ExportedKeys } from '../../snapshot/snapshot-keys';
 import { toCliError, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
-import { check, STANDARD_INPUT } from '../../state/user-input';
+import { check } from '../../state/user-input';
 import { groupsOf, type Pair, readImportFile } from '../../state/import-file';
 import { currentKeys, writeExport } from '../../state/export-file';
 import { TtlLeases } from '../../state/ttl-leases';
@@ -43,7 +43,7 @@ export function registerStateTransfer(state: Command, session: Session): void {
     .description(
       'Validate a file from `concordat state export`, then write its keys. Keys that were attached to a lease, and those of deployed applications, are skipped.',
     )
-    .argument('<file>', `JSON lines with "key" and "value"; ${STANDARD_INPUT} for standard input`)
+    .argument('<file>', `JSON lines with "key" and "value"; ${STANDARD_STREAM} for standard input`)
     .option('--prefix <prefix>', 'import only the keys with this prefix', '')
     .option('--dry-run', 'validate the file without writing any key')
     .action(session.action((file: string, options: ImportOptions) => importKeys(file, options, session)));

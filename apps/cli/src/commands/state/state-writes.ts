@@ -1,6 +1,6 @@
 import { CertificateError, parseExactly } from '@concordat/client/verify';
 import { type StepResult, type Txn } from '@concordat/shared-state';
-import { cellText, EXIT, usageError, type ExitCode } from '@concordat/tooling';
+import { cellText, EXIT, type ExitCode, STANDARD_STREAM, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
@@ -12,7 +12,7 @@ import {
   withSwarm,
   withWrite,
 } from '../../state/connection';
-import { check, count, readSaved, readValue, STANDARD_INPUT, ttl } from '../../state/user-input';
+import { check, count, readSaved, readValue, ttl } from '../../state/user-input';
 import { TtlLeases } from '../../state/ttl-leases';
 
 interface PutOptions extends StateOptions {
@@ -85,16 +85,18 @@ async function readInput(
   text: string | undefined,
   from: string | undefined,
   read: (file: string) => Promise<string>,
+  session: Session,
 ): Promise<string> {
   if (text !== undefined && from !== undefined) throw usageError(`pass the ${what} or --from, not both.`);
   if (text === undefined && from === undefined && process.stdin.isTTY)
     throw usageError(`the ${what} is missing: pass it as an argument, with --from, or through a pipe.`);
-  return text ?? read(from ?? STANDARD_INPUT);
+  if (text === undefined && from === undefined) session.takeStream('input', `the ${what}`);
+  return text ?? read(from ?? STANDARD_STREAM);
 }
 
 async function put(key: string, text: string | undefined, options: PutOptions, session: Session): Promise<ExitCode> {
   check({ op: 'get', key });
-  const value = await readInput('value', text, options.from, readValue);
+  const value = await readInput('value', text, options.from, readValue, session);
   check({ op: 'put', key, value });
   const { revision: before, ttl: ttlMs, timeoutMs } = options;
   const written = await withSwarm(options, session, async (swarm) => {
@@ -148,7 +150,9 @@ function stepText(result: StepResult): string {
 }
 
 async function transact(json: string | undefined, options: TxnOptions, session: Session): Promise<ExitCode> {
-  const txn = txnIn(await readInput('transaction', json, options.from, (file) => readSaved(file, TXN_BYTES_MAX)));
+  const txn = txnIn(
+    await readInput('transaction', json, options.from, (file) => readSaved(file, TXN_BYTES_MAX), session),
+  );
   if (options.out !== undefined) await withWrite(options, session, ({ state }) => state.txn(txn));
   const done = await withSwarm(options, session, async (swarm) => {
     const { timeoutMs } = options;
