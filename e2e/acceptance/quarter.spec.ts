@@ -55,10 +55,12 @@ function setClocks(): void {
 }
 
 /** Exports a month, such as 2027-01, without waiting for the logger. */
-async function exportMonth(month: string): Promise<void> {
+async function exportMonth(month: string, options = ''): Promise<void> {
   const end = new Date(`${month}-01T00:00:00Z`);
   end.setUTCMonth(end.getUTCMonth() + 1);
-  await swarm.operator(`audit log tickets --since ${month}-01 --until ${end.toISOString()} --export ${month}.jsonl`);
+  await swarm.operator(
+    `audit log tickets --since ${month}-01 --until ${end.toISOString()} --export ${month}.jsonl ${options}`,
+  );
   exportedMonths.push(month);
 }
 
@@ -185,11 +187,11 @@ it('one command names the approvers of the first payment, which is in the archiv
 });
 
 it('the monthly exports together name every payment that reached the bank, also if it was settled late', async () => {
-  await exportMonth(month);
+  await exportMonth(month, '--allow-partial');
   await swarm.remove();
   const rows: { key: string; state: string; listedAs: string; cents: number }[] = [];
   for (const each of exportedMonths) {
-    const file = `alpha/${each}.jsonl --genesis alpha/genesis.json`;
+    const file = `alpha/${each}.jsonl --genesis alpha/genesis.json ${each === month ? '--allow-partial' : ''}`;
     const verdict = JSON.parse(await terminal.run(`concordat audit log verify ${file} --json`)) as object;
     expect(verdict).toMatchObject({ gaps: [], covers_period: each !== month });
     await terminal.run(`concordat audit log tickets ${file} --csv > month.csv`);

@@ -54,7 +54,7 @@ it.each([2, 3])(
       if (protocol === 2) await runRequestedAppoint();
       last = await logDecision();
       expect(await log('verify', '--earlier', file('log.json'))).toMatchObject({
-        exitCode: 0,
+        exitCode: 7,
         body: { restores, gaps },
       });
     }

@@ -171,7 +171,7 @@ describe('after routine entries have exceeded the size limit of the audit log', 
     logger.start();
     const { status, damaged_ranges: ranges = [] } = await settled();
     expect([status, isCovered(ranges, important[0]!.index)]).toEqual(['damaged', true]);
-    expect(await log('export', file('damaged.json'))).toMatchObject({ exitCode: 0, body: { damaged_ranges: ranges } });
+    expect(await log('export', file('damaged.json'))).toMatchObject({ exitCode: 7, body: { damaged_ranges: ranges } });
     await logger.end('SIGTERM');
     expect(await log('import', file('log.json'), '--data', data)).toMatchObject({ body: { damaged_ranges: [] } });
     logger.start();

@@ -31,7 +31,11 @@ async function restart(member: MemberProcess, program?: string, signal: NodeJS.S
 }
 
 /** Checks everything that the runbook says of a halted member, and returns the snapshot that it supplies. */
-async function snapshotOfHalted({ folder }: Swarm, member: MemberProcess): Promise<CommandResult['body']> {
+async function snapshotOfHalted(
+  { folder }: Swarm,
+  member: MemberProcess,
+  exitCode = 0,
+): Promise<CommandResult['body']> {
   await until(`${member.name} has halted`, () => isHalted(member));
   const sequence = await metric(member, 'consensus_failed_sequence');
   const named = new RegExp(`sequence ${sequence} failed at request node-0:\\d+:\\d+`);
@@ -58,7 +62,7 @@ async function snapshotOfHalted({ folder }: Swarm, member: MemberProcess): Promi
     '--genesis',
     join(folder, 'genesis.json'),
   );
-  expect(saved).toMatchObject({ exitCode: 0, body: { sequence: sequence - 1 } });
+  expect(saved).toMatchObject({ exitCode, body: { sequence: sequence - 1 } });
   expect(await metric(member, 'state_keys')).toBe(saved.body['keys']);
   expect(member.unexpectedExits).toEqual([]);
   return saved.body;
@@ -133,7 +137,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a bug in execution, with %s', (
       await restart(member);
       await member.serving();
       await restart(member, FAULTY);
-      expect(await snapshotOfHalted(swarm, member)).toMatchObject({ keys: 1 });
+      expect(await snapshotOfHalted(swarm, member, 7)).toMatchObject({ keys: 1 });
       expect(member.log()).toContain('An earlier run executed up to sequence');
       await swarm.member(0).serving();
       await restart(member);
@@ -164,12 +168,13 @@ describe('`concordat up` with a build that cannot replay its data', () => {
       try {
         await until('`up` reports the halt', () => events.includes('swarm_halted') || up.exitCode !== null);
         expect(events).toMatch(/swarm_halted.*failed at request/);
-        expect(await inSwarm('snapshot', 'save', join(root, 'last'))).toMatchObject({ exitCode: 0, body: { keys: 1 } });
+        expect(await inSwarm('snapshot', 'save', join(root, 'last'))).toMatchObject({ exitCode: 7, body: { keys: 1 } });
         const saved = spawnSync(process.execPath, [
           CLI,
           'snapshot',
           'save',
           join(root, 'last'),
+          '--allow-partial',
           '--swarm',
           good.folder,
         ]);

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { readFileSync, renameSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, fileStore, type SwarmClient, type Ticket, withTicket } from '@concordat/client';
@@ -123,9 +123,17 @@ describe.each([
       '--timeout-ms',
       '5000',
     ];
-    expect(await inOld(...exporting)).toMatchObject({ exitCode: 0, body: { exported: 13, may_be_stale: true } });
+    const refused = await inOld(...exporting);
+    expect([refused.exitCode === 0, JSON.stringify(refused.body), existsSync(at('keys'))]).toEqual([
+      false,
+      expect.stringContaining('--allow-partial'),
+      false,
+    ]);
+    expect(await inOld(...exporting, '--allow-partial')).toMatchObject({
+      exitCode: 0,
+      body: { exported: 13, may_be_stale: true },
+    });
     expect(readFileSync(at('keys'), 'utf8')).toContain('after the backup');
-    expect((await inOld(...exporting, '--require-quorum')).exitCode).not.toBe(0);
     await survivor.end('SIGKILL');
     expect(await inOld('verify', at('last'))).toEqual(saved);
   });

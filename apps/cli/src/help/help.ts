@@ -7,6 +7,10 @@ import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './sha
 import { takesContext } from '../discovery/context-option';
 
 /** The exit codes that all commands share, each with its meaning. */
+/** The rule for all arguments that name a file. */
+export const FILE_ARGUMENTS =
+  'A file named `-` is standard input or output, except for private keys.\nIf a file goes to standard output, the report goes to standard error.';
+
 const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
   [EXIT.done, 'success'],
   [EXIT.no, 'the operation failed or was rejected, or the verified file is invalid'],
@@ -15,6 +19,7 @@ const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
   [EXIT.unjudged, 'verification needs more input, such as the epoch chain'],
   [EXIT.absent, 'the stored key, the ticket, the application or the change does not exist'],
   [EXIT.pending, 'the change needs the approval of more operators'],
+  [EXIT.partial, 'the result is incomplete, and --allow-partial was not passed'],
 ];
 
 /** Removes the note that commander appends for an empty default, such as the initial list of a repeatable option. */
@@ -124,6 +129,7 @@ function optionsHelp(program: Command): string {
     ...layout.visibleOptions(program).map(item),
     "\nConnection options (a command's help names those that it takes):",
     ...CONNECTION_OPTIONS.map(item),
+    `\n${FILE_ARGUMENTS}`,
     '\nExit codes:',
     ...EXIT_CODES.map(([code, meaning]) => `  ${code}  ${meaning}`),
     '`lock`, `ticket run` and `ticket wait` have more exit codes: see their help.\n',

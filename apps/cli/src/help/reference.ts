@@ -5,7 +5,7 @@ import { createProgram } from '../program';
 import { Session } from '../session';
 import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups, type CommandHelp } from './command-help';
-import { examplesScript, examplesSection } from './help';
+import { examplesScript, examplesSection, FILE_ARGUMENTS } from './help';
 import { oldSpellingsOf } from '../arguments/renamed-option';
 import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './shared-options';
 import { commandAt, fullNameOf, OLD_NAMES } from '../commands/old-names';
@@ -162,6 +162,8 @@ export async function commandReference(): Promise<string> {
     ),
     '## Exit codes',
     '[Error codes](errors.md) explains each exit code, and the code of each error.',
+    '## Files',
+    `${FILE_ARGUMENTS} [The specification](specification/programs.md#2013-output-files) has the exact rules.`,
     '## Global options',
     'Every command accepts `--help` and these options, except that `--context` is only for commands that use an existing swarm. A [context](operating/contexts.md) also supplies the defaults for keys and other credentials.',
     ...table(['Option', 'Description'], optionRows(program)),

@@ -134,13 +134,21 @@ function gapFields({ gaps = [], earlier = 0, oldest }: CheckedLog): [string, str
   return fields;
 }
 
-/** Describes a valid log for people. */
-export function describeLog(checked: CheckedLog): string {
-  const { log, oldest, size, root, restores, archived, damaged_ranges: damaged = [] } = checked;
-  const flaws = [
+function flawsOf({ restores, damaged_ranges: damaged = [] }: CheckedLog): string[] {
+  return [
     ...(restores === undefined ? [] : [`it was restored with ${restores === 1 ? 'a gap' : `${restores} gaps`}`]),
     ...(damaged.length === 0 ? [] : ['damaged entries leave a gap']),
   ];
+}
+
+/** Returns the reasons why a valid log lacks entries. */
+export const logOmissions = (checked: CheckedLog): string[] =>
+  flawsOf(checked).map((flaw) => `the log is incomplete: ${flaw}.`);
+
+/** Describes a valid log for people. */
+export function describeLog(checked: CheckedLog): string {
+  const { log, oldest, size, root, archived, damaged_ranges: damaged = [] } = checked;
+  const flaws = flawsOf(checked);
   const headline =
     flaws.length === 0 ? 'The log is valid.' : `The log is valid, but incomplete: ${flaws.join(', and ')}.`;
   return `${headline}\n${renderFields([

@@ -117,6 +117,23 @@ describe('an output file', () => {
     closeSync(descriptor);
   });
 
+  it('is readable only by its owner, unless it is public', () => {
+    write('values');
+    write('epochs', { isPublic: true }, file('public'));
+    writeFileSync(file('plain'), '');
+    const modes = ['out', 'public', 'plain'].map((name) => statSync(file(name)).mode & 0o777);
+    expect(modes.slice(0, 2)).toEqual([0o600, modes[2]]);
+  });
+
+  it('gives a stream no provisional content that is discarded', () => {
+    {
+      using stream = new OutputFile('-', { output, isProvisional: true });
+      stream.write('discarded');
+    }
+    write('whole', { isProvisional: true }, '-');
+    expect(output.data.mock.calls).toEqual([['whole']]);
+  });
+
   it("has the earlier file's mode, unless it is private", () => {
     write('old');
     chmodSync(file(), 0o640);

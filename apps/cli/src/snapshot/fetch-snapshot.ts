@@ -95,7 +95,7 @@ export async function fetchSnapshot(
   members: readonly HttpApi[],
   request: SnapshotRequest,
   { output }: Pick<Session, 'output'>,
-): Promise<Snapshot> {
+): Promise<{ readonly snapshot: Snapshot; readonly omissions: readonly string[] }> {
   const answers = await Promise.allSettled(
     members.map(async (api) => ({ api, ...(await offerOf(api, request.trust)) })),
   );
@@ -104,11 +104,8 @@ export async function fetchSnapshot(
   for (const offer of offers.sort((a, b) => b.sequence - a.sequence)) {
     try {
       const snapshot = await download(offer.api, offer.sequence, request, output);
-      if (offer.incomplete === true) {
-        const message = `the snapshot lacks acknowledged writes, because ${offer.api.server} failed to replay the decisions after sequence ${offer.sequence}. Start the earlier build or a corrected one, and save another snapshot.`;
-        output.event({ event: 'snapshot_incomplete', message }, `warning: ${message}`);
-      }
-      return snapshot;
+      const omission = `the snapshot lacks acknowledged writes, because ${offer.api.server} failed to replay the decisions after sequence ${offer.sequence}. Start the earlier build or a corrected one, and save another snapshot.`;
+      return { snapshot, omissions: offer.incomplete === true ? [omission] : [] };
     } catch (thrown) {
       failure = snapshotError(`of ${offer.api.server}`, thrown);
       if (!(failure instanceof CliError) || offer === offers.at(-1)) break;

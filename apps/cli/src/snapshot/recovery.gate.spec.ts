@@ -238,7 +238,7 @@ it('a snapshot is downloaded from the member that can prove the most decisions',
   const members = [await member(0), await member(99), await member(swarm.put(2).ledger.executed)];
   const surroundings = new CapturedSurroundings();
   const request = { genesis: swarm.genesis, trust: { swarmId: swarm.id } };
-  const snapshot = await fetchSnapshot(
+  const { snapshot } = await fetchSnapshot(
     members.map(({ url }) => new HttpApi(url)),
     request,
     { output: new Output(surroundings, false) },

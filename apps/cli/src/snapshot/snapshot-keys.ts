@@ -31,10 +31,11 @@ export async function keysInSnapshot(
   const { snapshot: file } = options;
   const genesis = readGenesisFile(options.genesis);
   const trust = trustIn(genesis, { pin: pinOf(options, session) });
-  const snapshot =
+  const { snapshot, omissions } =
     file === undefined
       ? await fetchSnapshot(membersOf(options, session), { genesis, trust }, session)
-      : onSnapshot(file, () => readSnapshot(snapshotIn(file), trust));
+      : { snapshot: onSnapshot(file, () => readSnapshot(snapshotIn(file), trust)), omissions: [] };
+  for (const omission of omissions) session.output.warning(omission);
   const { state } = snapshot;
   const warning = `no quorum confirmed that this export is current. It is the verified state after ${endOf(snapshot)}, so later writes and deletions may be missing.`;
   return { revision: state.revision, entries: entriesOf(state, prefix), warning };

@@ -5,7 +5,7 @@ import { LastingConnection } from '@concordat/agent-tools';
 import { connect, type ConnectOptions } from '@concordat/client';
 import { type CommandOf } from '@concordat/client/internal';
 import { clientIdOf, type StoredKey } from '@concordat/crypto';
-import { type Genesis, genesisToJson, invariant } from '@concordat/protocol';
+import { genesisToJson, invariant } from '@concordat/protocol';
 import { CliError, messageOf, readGenesisFile, readMemberKey } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { connectionOptions } from '../arguments/connection-options';

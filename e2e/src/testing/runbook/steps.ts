@@ -128,7 +128,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     prints: /[1-9]\d* entries were added/,
     after: (incidents) => incidents.restart('memory-logger'),
   },
-  'concordat audit log verify --earlier log.json': { prints: /is valid[^]*gap/ },
+  'concordat audit log verify --earlier log.json --allow-partial': { prints: /is valid[^]*gap/ },
   'concordat operator snapshot verify swarm.snapshot': { isOffline: true, prints: /is valid/ },
   'concordat state export --snapshot swarm.snapshot --out keys.jsonl': { isOffline: true, prints: /^1 exported/ },
   'concordat audit log verify log.json': { isOffline: true, prints: /The log is valid/ },

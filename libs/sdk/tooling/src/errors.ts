@@ -21,6 +21,8 @@ export const EXIT = {
   absent: 5,
   /** The approval was recorded, but the change needs more approvals. */
   pending: 6,
+  /** The result was printed or saved, but lacks a part that the user has asked for. */
+  partial: 7,
   /**
    * `lock` timed out while waiting for the lock. `lock` passes on the exit code of its command, so 75 and 76 were
    * chosen because few commands use them.

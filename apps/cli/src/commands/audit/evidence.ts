@@ -86,10 +86,14 @@ async function listProofs(api: HttpApi, nodeId?: string): Promise<EvidenceEntry[
   for (let page = 0; page < PAGES_MAX; page++) {
     const { evidence, next } = await api.call('list_evidence', { node_id: nodeId, after });
     found.push(...evidence);
-    if (next === null) break;
+    if (next === null) return found;
     after = next;
   }
-  return found;
+  throw new CliError(
+    EXIT.no,
+    'EVIDENCE_REFUSED',
+    `${api.server} lists more evidence than a member can store: ask another member with --server.`,
+  );
 }
 
 async function list(api: HttpApi, { nodeId, out }: EvidenceOptions, session: Session): Promise<ExitCode> {

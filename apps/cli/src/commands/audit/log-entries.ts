@@ -12,6 +12,7 @@ import { newestArchived, newestDistinct, newestOf } from '../../log/newest-entri
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { loggerCommand, loggerOf, type LogOptions } from './log-options';
+import { allowPartialOption, requireWhole } from '../../output/partial-result';
 
 interface TailOptions extends LogOptions {
   readonly limit: number;
@@ -22,6 +23,8 @@ interface TailOptions extends LogOptions {
 interface SearchOptions extends LogOptions, Omit<RequestOf<'search_log'>, 'key'> {
   readonly once?: string;
 }
+
+const SEARCHED = 50;
 
 /** Registers `concordat audit log tail` and `search`, which show entries without verifying them. */
 export function registerLogEntries(log: Command, session: Session): void {
@@ -44,7 +47,12 @@ export function registerLogEntries(log: Command, session: Session): void {
     .option('--ticket <id>', 'only entries of this ticket', integer(1, Number.MAX_SAFE_INTEGER))
     .option('--cause <id>', 'only the reports of this threat or proof, and the responses to it')
     .option('--before <index>', 'only entries before this one', integer(0, Number.MAX_SAFE_INTEGER))
-    .option('--limit <n>', 'maximum number of entries to show', integer(1, 256), 50)
+    .option(
+      '--limit <n>',
+      `maximum number of entries to show (default: ${SEARCHED}, and exit with 7 if more match)`,
+      integer(1, 256),
+    )
+    .addOption(allowPartialOption())
     .action(session.action((options: SearchOptions) => search(options, session)));
 }
 
@@ -80,13 +88,17 @@ async function tail({ limit, all, archive, ...options }: TailOptions, session: S
 async function search(options: SearchOptions, session: Session): Promise<ExitCode> {
   const { kind, since, until, member, person, once: key, ticket, cause, before, limit } = options;
   if ((since ?? 0) >= (until ?? Infinity)) throw usageError('the period is empty: --until must not be before --since.');
-  const query = { kind, since, until, member, person, key, ticket, cause, before, limit };
+  const query = { kind, since, until, member, person, key, ticket, cause, before, limit: limit ?? SEARCHED };
   const page = await loggerOf(options, session).call('search_log', query);
   const { output } = session;
   const table = await tableOf(page.entries.toReversed(), session);
   output.result(page, () => (page.entries.length === 0 ? 'No entry matches.' : table()));
-  if (page.next !== null) output.warning(`older entries match too: add --before ${page.next}.`);
-  if (page.gaps > 0) output.warning('the log may lack tickets or changes of this period: see --kind gap.');
-  for (const warning of damageWarnings(page.damaged_ranges)) output.warning(warning);
-  return EXIT.done;
+  const older = page.next === null ? [] : [`older entries match too: add --before ${page.next}.`];
+  if (limit !== undefined) for (const warning of older) output.warning(warning);
+  const omissions = [
+    ...(limit === undefined ? older : []),
+    ...(page.gaps > 0 && kind !== 'gap' ? ['the log may lack tickets or changes of this period: see --kind gap.'] : []),
+    ...damageWarnings(page.damaged_ranges),
+  ];
+  return requireWhole(omissions, options, output);
 }

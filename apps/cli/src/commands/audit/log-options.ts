@@ -7,9 +7,10 @@ import { headOfExport } from '../../log/open-log';
 import { askWitnesses, newestEpochs, witnessesIn } from '../../log/witnesses';
 import { apiAt } from '../../member-api';
 import { type Session } from '../../session';
+import { type PartialOptions } from '../../output/partial-result';
 
 /** The options of commands that read and verify the audit log. */
-export interface LogOptions {
+export interface LogOptions extends PartialOptions {
   readonly server?: string;
   readonly genesis: string;
   readonly epochs?: string;

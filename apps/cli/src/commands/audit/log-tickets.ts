@@ -13,7 +13,7 @@ import { parseLog, withExport } from '../../log/open-log';
 import { csvFormat, jsonFormat, type ListFormat, tableFormat } from '../../log/tickets/list-formats';
 import { kindWarning, loggedKindWarning } from '../../log/tickets/list-kinds';
 import { checkFileNames } from '../../log/tickets/list-names';
-import { describeList, listVerdict, listWarnings, selectionText } from '../../log/tickets/list-summary';
+import { describeList, listOmissions, listVerdict, listWarnings, selectionText } from '../../log/tickets/list-summary';
 import {
   type CheckedList,
   checkList,
@@ -27,6 +27,7 @@ import { ticketsInList } from '../../log/tickets/tickets-in-list';
 import { ticketsInLog } from '../../log/tickets/tickets-in-log';
 import { type Session } from '../../session';
 import { loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
+import { allowPartialOption, requireWhole } from '../../output/partial-result';
 
 interface TicketsOptions extends LogOptions, Omit<TicketQuery, 'key'> {
   readonly once?: string;
@@ -46,7 +47,7 @@ export function registerLogTickets(log: Command, session: Session): void {
   verifyingCommand(
     log,
     'tickets',
-    'List and verify the tickets of a period, with their arguments and votes. Also names those that are still running or unsure. Exits with 1 if the list is invalid.',
+    'List and verify the tickets of a period, with their arguments and votes. Also names those that are still running or unsure. Exits with 1 if the list is invalid, and with 7 if it has a gap or does not cover the period.',
   )
     .argument('[file]', 'exported list or log (default: ask the memory logger)')
     .option('--since <date>', 'first day in UTC, such as 2027-01-01, or a time with a zone', dayOrTime(0))
@@ -57,6 +58,7 @@ export function registerLogTickets(log: Command, session: Session): void {
     .option('--agent <client>', 'only tickets that this name or client id requested or executed')
     .option('--csv', 'print CSV for a spreadsheet')
     .option('--export <file>', 'also write the list with its proofs, which `concordat audit log verify` checks offline')
+    .addOption(allowPartialOption())
     .action(session.action((file: string | undefined, options: TicketsOptions) => list(file, options, session)));
 }
 
@@ -144,7 +146,7 @@ async function list(file: string | undefined, options: TicketsOptions, session: 
   );
   format.end(checked);
   for (const warning of listWarnings(checked, (file ?? options.export) !== undefined)) session.output.warning(warning);
-  return EXIT.done;
+  return requireWhole([...listOmissions(checked), ...(format.omissions ?? [])], options, session.output);
 }
 
 /** Verifies an exported list and prints the verdict, for `concordat audit log verify`. */
@@ -163,5 +165,5 @@ export async function verifyTicketList(
   }
   output.result(listVerdict(checked), () => describeList(checked));
   for (const warning of listWarnings(checked, true)) output.warning(warning);
-  return EXIT.done;
+  return requireWhole(listOmissions(checked), options, output);
 }

@@ -1,8 +1,8 @@
 import { type LoggedTicket, parseLogName } from '@concordat/audit-log';
-import { verifyEntry } from '@concordat/client/verify';
+import { type DecisionRefusal, verifyEntry } from '@concordat/client/verify';
 import { EXIT, primitivesOf, renderFields, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { checkLog, type LogTrust } from '../../log/check-log';
+import { type CheckedLog, checkLog, logOmissions, type LogTrust } from '../../log/check-log';
 import { warnOfLoggerState } from '../../log/damage-text';
 import { supersedesLog } from '../../log/earlier-export';
 import { ExportBody } from '../../log/export-body';
@@ -18,6 +18,7 @@ import { registerLogImport } from './log-import';
 import { printVerdict } from './log-verdict';
 import { registerLogTickets, verifyTicketList } from './log-tickets';
 import { loggerOf, type LogOptions, trustOf, verifyingCommand } from './log-options';
+import { allowPartialOption, requireWhole } from '../../output/partial-result';
 
 /** Registers `concordat audit log`, which reads and verifies the memory logger's audit log. */
 export function registerLog(program: Command, session: Session): void {
@@ -31,14 +32,20 @@ export function registerLog(program: Command, session: Session): void {
   verifyingCommand(
     log,
     'verify',
-    "Verify a whole audit log: an exported file, or the memory logger's log if no file is given. Exits with 1 if the log is invalid, or if the logger has damage that no import has accepted.",
+    "Verify a whole audit log: an exported file, or the memory logger's log if no file is given. Exits with 1 if the log is invalid, or if the logger has damage that no import has accepted. Exits with 7 if the log has a gap, or a list does not cover its period.",
   )
     .option('--earlier <file>', 'an earlier export that you trust, whose entries must be unchanged')
+    .addOption(allowPartialOption())
     .argument('[file]', "exported log or list of tickets (default: the memory logger's log)")
     .action(session.action((file: string | undefined, options: LogOptions) => verify(file, options, session)));
-  verifyingCommand(log, 'export', 'Download the whole audit log, verify it, and write it to a file.')
+  verifyingCommand(
+    log,
+    'export',
+    'Download the whole audit log, verify it, and write it to a file. A log with a gap is written too, but the command exits with 7.',
+  )
     .argument('<file>', 'file to write the log to')
     .option('--without-archive', 'omit the archived entries, which releases before 0.4.0 cannot verify')
+    .addOption(allowPartialOption())
     .action(session.action((file: string, options: ExportOptions) => exportLog(file, options, session)));
   registerLogImport(log, session);
   verifyingCommand(
@@ -54,8 +61,9 @@ async function verify(file: string | undefined, options: LogOptions, session: Se
   const trust = await trustOf(options, session, file === undefined ? session.target.context : undefined);
   if (file === undefined) {
     const verdict = await fetchLog(loggerOf(options, session), trust);
-    const exitCode = printVerdict(verdict, session);
-    if (!verdict.holds || (verdict.damaged_ranges ?? []).every(({ accepted }) => accepted)) return exitCode;
+    if (!verdict.holds || (verdict.damaged_ranges ?? []).every(({ accepted }) => accepted))
+      return printWholeLog(verdict, options, session);
+    printVerdict(verdict, session);
     session.output.warning(
       'no operator has accepted this damage: stop the logger, and run `concordat audit log import`.',
     );
@@ -64,16 +72,20 @@ async function verify(file: string | undefined, options: LogOptions, session: Se
   return withExport(file, (first, rest) =>
     isTicketList(first)
       ? verifyTicketList(parsedValues(first, rest), trust, options, session)
-      : verifyExport(parseLog(file, first, rest), trust, session),
+      : verifyExport(parseLog(file, first, rest), trust, options, session),
   );
 }
 
-function verifyExport(log: OpenLog, trust: LogTrust, session: Session): ExitCode {
+function printWholeLog(verdict: CheckedLog | DecisionRefusal, options: LogOptions, session: Session): ExitCode {
+  const exitCode = printVerdict(verdict, session);
+  return verdict.holds ? requireWhole(logOmissions(verdict), options, session.output) : exitCode;
+}
+
+function verifyExport(log: OpenLog, trust: LogTrust, options: LogOptions, session: Session): ExitCode {
   const open = new Map<number, LoggedTicket>();
   const verdict = checkLog({ ...log, items: trackOpenTickets(log.items, open) }, trust);
-  const exitCode = printVerdict(verdict, session);
   if (verdict.holds) for (const warning of openWarnings([...open.values()])) session.output.warning(warning);
-  return exitCode;
+  return printWholeLog(verdict, options, session);
 }
 
 interface ExportOptions extends LogOptions {
@@ -85,7 +97,8 @@ async function exportLog(file: string, options: ExportOptions, session: Session)
   const { withoutArchive } = options;
   const body = new ExportBody(file, { output: session.output, supersedes: supersedesLog });
   try {
-    return printVerdict(await fetchLog(loggerOf(options, session), trust, { withoutArchive, body }), session);
+    const verdict = await fetchLog(loggerOf(options, session), trust, { withoutArchive, body });
+    return printWholeLog(verdict, options, session);
   } finally {
     body.close();
   }

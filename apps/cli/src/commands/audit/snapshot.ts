@@ -9,8 +9,9 @@ import { serverOption, type ServerOptions, type Session } from '../../session';
 import { fetchSnapshot, membersOf, type SnapshotRequest } from '../../snapshot/fetch-snapshot';
 import { checkSnapshot, printSnapshot, trustIn } from '../../snapshot/snapshot-check';
 import { isOutputStream } from '../../output/output-target';
+import { allowPartialOption, type PartialOptions, requireWhole } from '../../output/partial-result';
 
-interface SnapshotOptions extends ServerOptions, PinOptions {
+interface SnapshotOptions extends ServerOptions, PinOptions, PartialOptions {
   readonly genesis: string;
   readonly maxEpochAge: number;
 }
@@ -29,6 +30,7 @@ export function registerSnapshot(program: Command, session: Session): void {
     )
     .argument('<file>', 'file to write; an existing snapshot is replaced once the new one is verified')
     .addOption(serverOption())
+    .addOption(allowPartialOption('accept a snapshot of a member that could not replay all of its decisions'))
     .action(session.action((file: string, options: SnapshotOptions) => save(file, options, session)));
   trustOptions(snapshot.command('verify'))
     .description('Verify a snapshot offline, and show what it contains.')
@@ -52,5 +54,7 @@ async function save(file: string, options: SnapshotOptions, session: Session): P
   const request = { ...requestOf(options, session), file, savedSequence: saved?.sequence ?? 0 };
   if (saved !== undefined && saved.swarmId !== request.trust.swarmId)
     throw usageError(`${file} is a snapshot of another swarm (${saved.swarmId}): choose another file.`);
-  return printSnapshot(await fetchSnapshot(membersOf(options, session), request, session), session);
+  const { snapshot, omissions } = await fetchSnapshot(membersOf(options, session), request, session);
+  printSnapshot(snapshot, session);
+  return requireWhole(omissions, options, session.output);
 }

@@ -1,16 +1,7 @@
 import { type AnswerOf } from '@concordat/api';
 import { withHistory } from '@concordat/client/internal';
 import { ORDINARY_CATEGORIES } from '@concordat/protocol';
-import {
-  cellText,
-  CliError,
-  EXIT,
-  oneLine,
-  renderFields,
-  renderTable,
-  shortened,
-  type HttpApi,
-} from '@concordat/tooling';
+import { cellText, CliError, type HttpApi, oneLine, renderFields, renderTable, shortened } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { genesisOption } from '../../discovery/parts';
@@ -19,8 +10,9 @@ import { serverOption, type Session } from '../../session';
 import { toCliError } from '../../state/connection';
 import { UNVERIFIED } from './proposal-text';
 import { genesisIfKnown, reachOfMembers, type VerifyingOptions } from './verified-proposals';
+import { allowPartialOption, type PartialOptions, requireWhole } from '../../output/partial-result';
 
-interface HistoryOptions extends VerifyingOptions {
+interface HistoryOptions extends VerifyingOptions, PartialOptions {
   readonly limit: number;
   readonly cursor?: string;
   readonly all?: boolean;
@@ -48,6 +40,7 @@ export function registerHistory(program: Command, session: Session): void {
     .option('--limit <n>', 'maximum number of decisions to list', integer(1, 100), 10)
     .option('--cursor <cursor>', 'continue an earlier listing, from its next_cursor')
     .option('--all', "also list membership changes, ballots and the swarm's internal requests")
+    .addOption(allowPartialOption())
     .addOption(serverOption())
     .addOption(genesisOption())
     .action(
@@ -61,7 +54,10 @@ export function registerHistory(program: Command, session: Session): void {
               throw toCliError(thrown);
             }));
         session.output.result(history, () => describeHistory(history, options.all === true, genesis !== undefined));
-        return EXIT.done;
+        const { recent_decisions: found, next_cursor: next } = history;
+        const isCut = typeof next === 'string' && found.length < options.limit;
+        const omission = `the search ran out of time before it reached the older decisions: continue with --cursor ${cellText(next)}.`;
+        return requireWhole(isCut ? [omission] : [], options, session.output);
       }),
     );
 }

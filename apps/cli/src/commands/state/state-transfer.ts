@@ -8,11 +8,11 @@ import { check } from '../../state/user-input';
 import { groupsOf, type Pair, readImportFile } from '../../state/import-file';
 import { currentKeys, writeExport } from '../../state/export-file';
 import { TtlLeases } from '../../state/ttl-leases';
+import { allowPartialOption, type PartialOptions } from '../../output/partial-result';
 
-interface ExportOptions extends StateOptions {
+interface ExportOptions extends StateOptions, PartialOptions {
   readonly out?: string;
   readonly snapshot?: string;
-  readonly requireQuorum?: boolean;
 }
 
 interface ImportOptions extends StateOptions {
@@ -30,14 +30,17 @@ const IN_FLIGHT = 8;
 export function registerStateTransfer(state: Command, session: Session): void {
   stateOptions(state.command('export'))
     .description(
-      'Export the keys under a prefix as JSON lines, all at one revision. Without a quorum, the keys come from a single member: they are verified, but may be out of date.',
+      'Export the keys under a prefix as JSON lines, all at one revision. A quorum must confirm that the keys are current.',
     )
     .argument('[prefix]', 'key prefix; empty for all keys', '')
     .option('--out <file>', 'write to this file instead of standard output')
     .option('--snapshot <file>', 'read the keys offline, from this file of `concordat operator snapshot save`')
     .addOption(
-      new Option('--require-quorum', 'fail unless a quorum confirms that the keys are current').conflicts('snapshot'),
+      allowPartialOption(
+        'without a quorum, read the keys from a single member: they are verified, but may be out of date',
+      ),
     )
+    .addOption(new Option('--require-quorum', 'the default').conflicts(['snapshot', 'allowPartial']).hideHelp())
     .action(session.action((prefix: string, options: ExportOptions) => exportKeys(prefix, options, session)));
   stateOptions(state.command('import'))
     .description(
@@ -49,16 +52,20 @@ export function registerStateTransfer(state: Command, session: Session): void {
     .action(session.action((file: string, options: ImportOptions) => importKeys(file, options, session)));
 }
 
-/** Reads the keys through a quorum if possible, and otherwise from a snapshot. */
+/** Reads the keys through a quorum, or from a snapshot if the user has asked for that. */
 async function readKeys(prefix: string, options: ExportOptions, session: Session): Promise<ExportedKeys> {
-  const { timeoutMs, snapshot, requireQuorum = false } = options;
+  const { timeoutMs, snapshot, allowPartial = false } = options;
   const fromSnapshot = async (): Promise<ExportedKeys> =>
     (await import('../../snapshot/snapshot-keys')).keysInSnapshot(prefix, options, session);
   if (snapshot !== undefined) return fromSnapshot();
   try {
     return await withSwarm(options, session, (swarm) => currentKeys(swarm, prefix, timeoutMs));
   } catch (thrown) {
-    if (requireQuorum || !(thrown instanceof CliError) || thrown.exitCode === EXIT.usage) throw thrown;
+    if (!(thrown instanceof CliError) || thrown.exitCode === EXIT.usage) throw thrown;
+    if (!allowPartial) {
+      const message = `${thrown.message} Nothing was exported. If the swarm has no quorum, --allow-partial exports the keys of a single member, which may be out of date.`;
+      throw new CliError(thrown.exitCode, thrown.code, message, { cause: thrown });
+    }
     return fromSnapshot().catch((cause: unknown) => {
       const message = `${thrown.message} Reading from a single member also failed: ${messageOf(cause)}`;
       throw new CliError(thrown.exitCode, thrown.code, message, { cause });

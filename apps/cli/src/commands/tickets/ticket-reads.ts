@@ -6,11 +6,12 @@ import { type ClientNames } from '@concordat/shared-state/display-names';
 import {
   type ComparedTicket,
   EXIT,
+  type ExitCode,
   renderTable,
   shortened,
+  STANDARD_STREAM,
   withArguments,
   withEqual,
-  type ExitCode,
 } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
@@ -24,11 +25,12 @@ import { linkFields, ticketLinks } from '../../ticket/links';
 import { warnIfStranded } from '../../ticket/watch-approvers';
 import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { namesIn } from '../../clients/shown-names';
+import { allowPartialOption, type PartialOptions, requireWhole } from '../../output/partial-result';
 
-interface ListOptions extends StateOptions, Pick<TicketFilter, 'state' | 'kind'> {
+interface ListOptions extends StateOptions, PartialOptions, Pick<TicketFilter, 'state' | 'kind'> {
   readonly mine?: boolean;
   readonly client?: string;
-  readonly limit: number;
+  readonly limit?: number;
 }
 
 interface ReceiptOptions extends StateOptions {
@@ -36,6 +38,7 @@ interface ReceiptOptions extends StateOptions {
 }
 
 const LISTED = 50;
+const OLDER = 'There are older tickets: increase --limit to see them.';
 const CELL_LENGTH_MAX = 48;
 
 /** Registers `concordat ticket show`, `list` and `receipt`. */
@@ -56,7 +59,12 @@ export function registerTicketReads(ticket: Command, session: Session): void {
         ...TICKET_STATES,
       ]),
     )
-    .option('--limit <n>', 'maximum number of tickets to list', integer(1, 100_000), LISTED);
+    .option(
+      '--limit <n>',
+      `maximum number of tickets to list (default: ${LISTED}, and exit with 7 if there are more)`,
+      integer(1, 100_000),
+    )
+    .addOption(allowPartialOption());
   stateOptions(listing).action(session.action((options: ListOptions) => list(options, session)));
   stateOptions(ticket.command('receipt').option('--out <file>', 'write the receipt to this file'))
     .description(
@@ -107,7 +115,7 @@ function noteLine(ticket: ComparedTicket, names: ClientNames): string {
 const SEARCHES_AT_ONCE = 16;
 
 async function list(options: ListOptions, session: Session): Promise<ExitCode> {
-  const { state, kind, mine = false, limit, timeoutMs } = options;
+  const { state, kind, mine = false, limit = LISTED, timeoutMs } = options;
   checkInput({ op: 'list_tickets', kind });
   const client =
     options.client === undefined
@@ -132,6 +140,7 @@ async function list(options: ListOptions, session: Session): Promise<ExitCode> {
       before = page.next;
     }
     const more = found.length > limit;
+    const isCut = more && options.limit === undefined;
     const shown: ComparedTicket[] = [];
     for (const left = found.slice(0, limit); left.length > 0;) {
       const searches = left.splice(0, SEARCHES_AT_ONCE).map((each) => withEqual(tickets, each, { timeoutMs }));
@@ -145,11 +154,11 @@ async function list(options: ListOptions, session: Session): Promise<ExitCode> {
     session.output.result({ tickets: shown.map((each) => ({ ...each, link: linkOf(each.id) })), more }, () => {
       const head = ['ticket', 'state', 'kind', 'resource', 'ticket key', 'arguments', 'cost', 'waits for'];
       const rows = shown.map((each) => rowOf(each, own));
-      const rest = more ? '\nThere are older tickets: increase --limit to see them.' : '';
+      const rest = more && !isCut ? `\n${OLDER}` : '';
       const notes = shown.map((each) => noteLine(each, names)).join('');
       return rows.length === 0 ? 'no tickets' : `${renderTable(head, rows)}${notes}${rest}`;
     });
-    return EXIT.done;
+    return requireWhole(isCut ? [OLDER] : [], options, session.output);
   });
 }
 
@@ -163,7 +172,10 @@ async function receipt(id: number, options: ReceiptOptions, session: Session): P
     const { state } = signed.ticket;
     const supersedes = supersedesJson(signed, ({ ticket }) => isDeepStrictEqual(ticket, signed.ticket));
     writeOutput(file, `${text}\n`, { output: session.output, supersedes });
-    session.output.result({ file, ticket: id, state }, () => `${file} shows that ticket ${id} ${statePhrase(state)}`);
+    session.output.result(
+      { file, ticket: id, state },
+      () => `${file === STANDARD_STREAM ? 'The receipt' : file} shows that ticket ${id} ${statePhrase(state)}`,
+    );
   }
   return EXIT.done;
 }

@@ -1,4 +1,5 @@
 import { type TicketQuery } from '@concordat/audit-log';
+import { cellText } from '@concordat/tooling';
 import { type CheckedList } from './ticket-list';
 
 /** The part of a period for which a list names every ticket, apart from the log's gaps. */
@@ -35,31 +36,48 @@ function whyItEnds({ query, made_at: madeAt, behind }: CheckedList, end: number)
     : 'it was made then';
 }
 
+function endText(list: CheckedList, end: number): string {
+  const what = end === 0 ? 'may lack tickets of any time' : `covers no time from ${timeText(end)} on`;
+  return `the list ${what}: ${whyItEnds(list, end)}.`;
+}
+
 /**
- * Returns a warning for each part of the requested period that a list does not cover. A period without an end reaches
- * to the present, which needs no remark unless the list `isStored` in a file.
+ * Returns a sentence for each part of the request that a list does not cover. A period without an end reaches to the
+ * time at which the list was made.
  */
-export function coverageWarnings(list: CheckedList, isStored: boolean): string[] {
-  const { query, behind, ahead_until: aheadUntil } = list;
+export function uncoveredParts(list: CheckedList): string[] {
+  const { query, requested = {}, behind, ahead_until: aheadUntil } = list;
   const { since = 0, until } = requestedPeriod(list);
   const { covers_until: end } = coverageOf(list);
-  const warnings: string[] = [];
-  if (since < (query.since ?? 0)) warnings.push(`the list covers no time before ${timeText(query.since ?? 0)}.`);
+  const parts: string[] = [];
+  if (since < (query.since ?? 0)) parts.push(`the list covers no time before ${timeText(query.since ?? 0)}.`);
   if (end === null) {
-    warnings.push(
-      'release 0.5.0 made this list. It does not state when it was made, and omits the tickets that were running or unsure then.',
-    );
     if (query.until !== undefined && (until ?? 0) > query.until)
-      warnings.push(`the list covers no time from ${timeText(query.until)} on: its period ends then.`);
+      parts.push(`the list covers no time from ${timeText(query.until)} on: its period ends then.`);
     if (behind === true)
-      warnings.push('the list may lack the newest tickets, because the logger had not caught up with the members.');
-  } else if (until === undefined ? isStored || behind === true : until > end) {
-    const what = end === 0 ? 'may lack tickets of any time' : `covers no time from ${timeText(end)} on`;
-    warnings.push(`the list ${what}: ${whyItEnds(list, end)}.`);
+      parts.push('the list may lack the newest tickets, because the logger had not caught up with the members.');
+  } else if (until === undefined ? behind === true : until > end) {
+    const advice = behind !== true && query.until !== end ? ' A list without --until ends at that time.' : '';
+    parts.push(endText(list, end) + advice);
   }
   if (aheadUntil !== undefined && aheadUntil >= (until ?? Infinity))
-    warnings.push(
+    parts.push(
       `log time is ahead of the clocks, so the list omits tickets that have run with times up to ${timeText(aheadUntil)}: omit --until to list them.`,
     );
-  return warnings;
+  for (const term of ['kind', 'key', 'approver', 'agent'] as const) {
+    const own = query[term];
+    if (own !== undefined && (requested[term] ?? own) !== own)
+      parts.push(`the list has only the tickets of the ${term} ${cellText(own)}.`);
+  }
+  return parts;
+}
+
+/** Returns what the reader of a file must know about the time at which a list without a requested end was made. */
+export function ageWarnings(list: CheckedList): string[] {
+  const { covers_until: end } = coverageOf(list);
+  if (end === null)
+    return [
+      'release 0.5.0 made this list. It does not state when it was made, and omits the tickets that were running or unsure then.',
+    ];
+  return requestedPeriod(list).until === undefined && list.behind !== true ? [endText(list, end)] : [];
 }

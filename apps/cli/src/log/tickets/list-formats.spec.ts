@@ -3,6 +3,7 @@ import { ClientBench, idOf } from '@concordat/shared-state/testing';
 import { Output } from '../../output/output';
 import { csvFormat, jsonFormat, TABLE_ROWS_MAX, tableFormat } from './list-formats';
 import { rowOf } from './ticket-row';
+import { CapturedSurroundings } from '../../testing/captured';
 
 const bench = new ClientBench();
 const paid = bench.get(bench.ticketIn('done'));
@@ -17,13 +18,12 @@ const listed = {
 };
 const row = rowOf(listed as unknown as ListedTicket);
 
-function printed(formatOf: typeof csvFormat, count: number): { out: string; err: string } {
-  const texts = { out: '', err: '' };
-  const writer = (stream: 'out' | 'err') => (text: string) => void (texts[stream] += text);
-  const format = formatOf(new Output({ env: {}, interactive: false, out: writer('out'), err: writer('err') }, false));
+function printed(formatOf: typeof csvFormat, count: number): { out: string; omissions: readonly string[] } {
+  const surroundings = new CapturedSurroundings();
+  const format = formatOf(new Output(surroundings, false));
   for (let id = 1; id <= count; id++) format.add({ ...row, id }, {});
   format.end({ count, query: {}, open: [], earlier: [] } as unknown as TicketListProof);
-  return texts;
+  return { out: surroundings.outText, omissions: format.omissions ?? [] };
 }
 
 it("the table shows the cost and votes of the receipt, and not those of the logger's summary", () => {
@@ -52,10 +52,10 @@ it('no column of CSV counts a cost twice if two periods list its ticket', () => 
   ]);
 });
 
-it('the table warns only if it omits tickets', () => {
-  expect(printed(tableFormat, TABLE_ROWS_MAX).err).toBe('');
-  const { out, err } = printed(tableFormat, TABLE_ROWS_MAX + 1);
-  expect(err).toContain('the last 1000 of 1001 tickets');
+it('the table is incomplete only if it omits tickets', () => {
+  expect(printed(tableFormat, TABLE_ROWS_MAX).omissions).toEqual([]);
+  const { out, omissions } = printed(tableFormat, TABLE_ROWS_MAX + 1);
+  expect(omissions).toEqual([expect.stringContaining('the last 1000 of 1001 tickets')]);
   expect(out.match(/^│ (1|2|1001) /gm)).toEqual(['│ 2 ', '│ 1001 ']);
 });
 

@@ -14,6 +14,8 @@ export interface ListFormat {
   add(row: TicketRow, period: TicketQuery): void;
   /** Adds the list's open and earlier tickets, and ends the output. */
   end(list: CheckedList): void;
+  /** After `end`: sentences that say which tickets the output has no room for. */
+  readonly omissions?: readonly string[];
 }
 
 /** A table shows this many of the last tickets. */
@@ -130,12 +132,14 @@ function cellsOf(row: TicketRow): unknown[] {
 /** Prints tables for people: one of the finished tickets, and one each of the open and the earlier ones. */
 export function tableFormat(output: Output): ListFormat {
   const rows: unknown[][] = [];
+  const omissions: string[] = [];
   const print = (caption: string, shown: readonly unknown[][], count: number): void => {
     output.surroundings.out(`${caption}${renderTable(HEAD, shown)}\n`);
     if (count > shown.length)
-      output.warning(`the table shows the last ${shown.length} of ${count} tickets: --csv and --json show all.`);
+      omissions.push(`the table shows the last ${shown.length} of ${count} tickets: --csv and --json show all.`);
   };
   return {
+    omissions,
     add(row) {
       rows.push(cellsOf(row));
       if (rows.length > TABLE_ROWS_MAX) rows.shift();

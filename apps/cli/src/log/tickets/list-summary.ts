@@ -2,7 +2,7 @@ import { type LogEntry, type LoggedTicket, ticketNoteIn, type TicketQuery } from
 import { cellText, renderFields } from '@concordat/tooling';
 import { damageWarnings } from '../damage-text';
 import { describeEntry } from '../entry-description';
-import { coverageOf, coverageWarnings, timeText } from './list-coverage';
+import { ageWarnings, coverageOf, timeText, uncoveredParts } from './list-coverage';
 import { type CheckedList } from './ticket-list';
 import { rowOf } from './ticket-row';
 
@@ -43,30 +43,39 @@ function deletedBefore({ event }: LogEntry): number {
   return note?.about === 'deleted' ? note.before : 0;
 }
 
-/** Returns the reasons why a valid list may be incomplete, or is only partly signed by members. */
-export function listWarnings(list: CheckedList, isStored = false): string[] {
-  const { gaps, unsigned, oldest, upgraded_at: upgradedAt } = list;
+/** Returns the reasons why a valid list may lack tickets that its reader has asked for. */
+export function listOmissions(list: CheckedList): string[] {
+  const { gaps, oldest, upgraded_at: upgradedAt } = list;
   const before = gaps.reduce((latest, gap) => Math.max(latest, deletedBefore(gap)), 0);
   const missed = gaps.filter((gap) => deletedBefore(gap) === 0);
-  const warnings = missed
+  const omissions = missed
     .slice(0, GAPS_SHOWN)
     .map((gap) => `the log has a gap before ${timeText(gap.at)}: ${cellText(describeEntry(gap).what)}.`);
-  if (missed.length > GAPS_SHOWN) warnings.push(`the log has ${missed.length} gaps in total: --json shows all.`);
-  warnings.push(...damageWarnings(list.damaged_ranges));
+  if (missed.length > GAPS_SHOWN) omissions.push(`the log has ${missed.length} gaps in total: --json shows all.`);
+  omissions.push(...damageWarnings(list.damaged_ranges));
   if (before > 0)
-    warnings.push(
-      `the logger has deleted tickets from before ${timeText(before)}, because of AUDIT_RETENTION_DAYS or ARCHIVE_MEBIBYTES_MAX.`,
+    omissions.push(
+      `the logger has deleted tickets from before ${timeText(before)}, because of AUDIT_RETENTION_DAYS or ARCHIVE_MEBIBYTES_MAX. Pass --since for a later period.`,
     );
   if (upgradedAt !== undefined)
-    warnings.push(
+    omissions.push(
       `the list may lack tickets from before ${timeText(upgradedAt)}: an earlier release logged them without names or keys, and deleted them after RETENTION_DAYS.`,
     );
   if (oldest !== undefined)
-    warnings.push(
+    omissions.push(
       `nothing proves that the file has all tickets before entry ${oldest}: only a list from \`concordat audit log tickets --export\` shows a removal.`,
     );
-  if (unsigned > 0) warnings.push(`${unsigned} of the tickets were logged without the members' receipt.`);
-  return [...warnings, ...coverageWarnings(list, isStored), ...carriedWarnings(list)];
+  return [...omissions, ...uncoveredParts(list)];
+}
+
+/** Returns the remarks on a valid list that do not make it incomplete. `isStored` is true if the list is in a file. */
+export function listWarnings(list: CheckedList, isStored: boolean): string[] {
+  const { unsigned, covers_until: end } = list;
+  return [
+    ...(unsigned > 0 ? [`${unsigned} of the tickets were logged without the members' receipt.`] : []),
+    ...(isStored || end === undefined ? ageWarnings(list) : []),
+    ...carriedWarnings(list),
+  ];
 }
 
 /** Describes a query for people. */
@@ -92,7 +101,8 @@ function headline(list: CheckedList): string {
   const { covers_until: end, covers_period: isCovered } = coverageOf(list);
   if (list.damaged_ranges !== undefined)
     return 'The list of tickets is valid, but incomplete: damaged entries leave a gap.';
-  if (end === null || isCovered) return 'The list of tickets is valid.';
+  if (end === null || isCovered)
+    return `The list of tickets is valid${listOmissions(list).length > 0 ? ', but incomplete' : ''}.`;
   return end === 0
     ? 'The list of tickets is valid, but may be incomplete.'
     : `The list of tickets is valid, but covers only the time before ${timeText(end)}.`;

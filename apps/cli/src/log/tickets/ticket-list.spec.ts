@@ -5,7 +5,7 @@ import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, signValue } from '@concordat/guards';
 import { nodeId, swarmId, toHex } from '@concordat/protocol';
 import { CliError, createGenesis, EXIT, type HttpApi } from '@concordat/tooling';
-import { listWarnings } from './list-summary';
+import { listOmissions, listWarnings } from './list-summary';
 import { checkList, fetchedValues } from './ticket-list';
 
 const suite = signatureSuite('ed25519');
@@ -49,7 +49,7 @@ it('a logger of release 0.5.0 is asked again without the fields that it rejects'
   const call = (name: string, request: object = {}) =>
     'with_open' in request ? Promise.reject(new CliError(EXIT.usage, 'USAGE', '', { cause })) : respond(name, request);
   const values = fetchedValues({ call } as unknown as HttpApi, {});
-  expect(listWarnings(await checkList(values, { genesis, across: {} }, () => api))).toEqual([
+  expect(listWarnings(await checkList(values, { genesis, across: {} }, () => api), false)).toEqual([
     expect.stringContaining('0.5.0'),
   ]);
 });
@@ -57,6 +57,6 @@ it('a logger of release 0.5.0 is asked again without the fields that it rejects'
 it.each([
   [{ behind: true }, 'may lack the newest tickets'],
   [{ upgraded_at: 1000 }, 'tickets from before 1970-01-01T00:00:01'],
-])('a list with %j has a warning', async (fields, text) => {
-  expect(listWarnings({ ...(await check(headAt(4))), ...fields })).toContainEqual(expect.stringContaining(text));
+])('a list with %j is incomplete', async (fields, text) => {
+  expect(listOmissions({ ...(await check(headAt(4))), ...fields })).toContainEqual(expect.stringContaining(text));
 });

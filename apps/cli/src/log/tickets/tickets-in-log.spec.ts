@@ -1,10 +1,10 @@
 import { FakeLogger, LOGGER_GENESIS } from '../../testing/fake-logger';
 import { parseLog } from '../open-log';
-import { listWarnings } from './list-summary';
+import { listOmissions } from './list-summary';
 import { ticketsInLog } from './tickets-in-log';
 
 /** Lists an export from which somebody has removed the archived entries, and their number. */
-async function warningsOf(logger: FakeLogger): Promise<string[]> {
+async function omissionsOf(logger: FakeLogger): Promise<string[]> {
   logger.pageLength = logger.texts.length;
   const server = await logger.listen();
   const page = await fetch(`${server.url}/api/v1/log/export`)
@@ -13,12 +13,12 @@ async function warningsOf(logger: FakeLogger): Promise<string[]> {
   const { format, swarm_id, head, appointment, receipts, from } = page;
   const header = JSON.stringify({ format, swarm_id, head, appointment, receipts });
   const log = parseLog('log', header, logger.texts.slice(from));
-  return listWarnings(
+  return listOmissions(
     ticketsInLog(log, { genesis: LOGGER_GENESIS, across: {}, witnessed: undefined }, {}, () => undefined),
   );
 }
 
 it('a list from a whole log warns that archived tickets can be removed unnoticed', async () => {
-  expect(await warningsOf(new FakeLogger().append(3))).toEqual([]);
-  expect(await warningsOf(new FakeLogger().append(3).prune(2))).toEqual([expect.stringContaining('before entry 2')]);
+  expect(await omissionsOf(new FakeLogger().append(3))).toEqual([]);
+  expect(await omissionsOf(new FakeLogger().append(3).prune(2))).toEqual([expect.stringContaining('before entry 2')]);
 });
