@@ -145,6 +145,16 @@ it('damage is found while the logger runs, and an earlier export restores the en
   expect([keysIn(listed), listed.body['damaged_ranges']]).toEqual([['a', 'b', 'c', 'd', 'e'], undefined]);
 });
 
+it.each([[['log-key']], [['log-key', 'log-key.copy']]])('the log is whole after damage to %j', async (names) => {
+  await whileStopped(() => {
+    for (const name of names) writeFileSync(data(name), readFileSync(data(name)).fill('x', 5, 6));
+  });
+  await expectHealthy();
+  const listed = await online('tickets');
+  expect([listed.exitCode, keysIn(listed), listed.body['gaps']]).toEqual([0, ['a', 'b', 'c', 'd', 'e'], []]);
+  expect(await online('verify')).toMatchObject({ exitCode: 0, body: { log: 'logger', holds: true } });
+});
+
 it('a frozen logger is reported until it runs again', async () => {
   logger.freeze();
   await expectProblems(/^log_not_written: the memory logger logger does not log: it does not respond/).finally(() =>

@@ -160,7 +160,7 @@ it('after a gap, the logger recovers the outcome of an open ticket, and the star
   expect(await exportPeriod('third.jsonl')).toMatchObject({
     open: [keyed('missed', 'started')],
     earlier: [keyed('running', 'done')],
-    gaps: [{ event: { note: { about: 'gap' } } }],
+    gaps: [],
     unsigned: 0,
   });
 });

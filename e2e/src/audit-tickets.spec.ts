@@ -37,6 +37,14 @@ async function pay(key: string, payment: object, approve?: (ticket: Ticket) => P
   return tickets.finish(ticket.id, { outcome: 'done' });
 }
 
+async function untilDeleted(id: number): Promise<void> {
+  await until('the deletion', async () => {
+    await operator.state.put('k', 'v');
+    await expect(operator.tickets.get(id)).rejects.toMatchObject({ code: 'UNKNOWN_TICKET' });
+    return true;
+  });
+}
+
 const terms = () => ({ name: 'pay', kinds: ['pay'], requesters: [agent.id], executors: [agent.id], rule: 0 });
 
 beforeAll(async () => {
@@ -100,19 +108,15 @@ it('an exported list verifies without the logger, and fails with a changed digit
 it('a logger that was down logs the receipt of a ticket that the members have deleted', async () => {
   await operator.tickets.setPolicy({ ...terms(), keep_ms: 500, remember_ms: 0, receipt_ms: 500 });
   const { id } = await pay('brief', LARGE);
-  await until('the deletion', async () => {
-    await operator.state.put('k', 'v');
-    await expect(operator.tickets.get(id)).rejects.toMatchObject({ code: 'UNKNOWN_TICKET' });
-    return true;
-  });
+  await untilDeleted(id);
   logger.start();
   expect(await listed('brief')).toMatchObject({ receipt: { ticket: { id } }, arguments: null });
   expect((await list()).body).toMatchObject({ count: 3, unsigned: 0, gaps: [] });
 });
 
-it('payments pass while the logger is down, and its list reports the gap', async () => {
+it('payments pass while the logger is down, and its list reports a gap whose ticket is deleted', async () => {
   await logger.end('SIGKILL');
-  await pay('missed', {});
+  await untilDeleted((await pay('missed', {})).id);
   for (const history_bytes of [0, 100_000]) await operator.state.setLimits({ history_bytes });
   await pay('later', {});
   logger.start();

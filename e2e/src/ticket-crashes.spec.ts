@@ -198,12 +198,14 @@ describe('tickets in the audit log', () => {
     // The dropped history could also have contained operators' changes. Their feed records its own gap, in any order.
     const notes = await until('the gap in the changes', async () => {
       const all = await notesThrough(kept);
-      return all.some(({ about }) => about === 'change-gap') ? all : undefined;
+      return ['change-gap', 'recovery'].every((kind) => all.some(({ about }) => about === kind)) ? all : undefined;
     });
-    expect(notes.filter(({ about }) => about !== 'change-gap' && about !== 'request').slice(-3)).toMatchObject([
+    expect(notes.filter(({ about }) => about !== 'change-gap' && about !== 'request').slice(-5)).toMatchObject([
       { about: 'terms', name: 'halt/kind/brief' },
       { about: 'gap', from: missed, through: missed + 1 },
       { about: 'ticket', id: kept, state: 'asked' },
+      { about: 'ticket', id: missed, state: 'asked', recovered: true },
+      { about: 'recovery', from: missed, through: missed + 1 },
     ]);
     const verdict = await concordat(
       'log',

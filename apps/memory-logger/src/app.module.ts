@@ -22,6 +22,7 @@ import { loggerHandlers, type LoggerPort } from './api/log-api';
 import { AUDIT_LOG, type AuditLog, AuditLogModule } from './audit-log.module';
 import { type LoggerConfig } from './config';
 import { DamagedLogger } from './damaged-logger';
+import { KeylessLog } from './log/open-log';
 import { MemoryLogger } from './memory-logger';
 import { createLoggerMetrics, type LoggerMetrics } from './metrics';
 
@@ -47,14 +48,15 @@ import { createLoggerMetrics, type LoggerMetrics } from './metrics';
     {
       provide: GUARD,
       inject: [CONFIG, AUDIT_LOG, NatsBus, METRICS, LOGGER, ON_FATAL],
-      useFactory: (
+      useFactory: async (
         { identity, settings }: LoggerConfig,
-        log: AuditLog,
+        opened: AuditLog,
         bus: NatsBus,
         metrics: LoggerMetrics,
         logger: Logger,
         onFatal: OnFatal,
       ) => {
+        const log = opened instanceof KeylessLog ? await opened.recover(bus) : opened;
         for (const gauge of [metrics.damaged, metrics.stopped]) gauge.set(log instanceof LogDamage ? 1 : 0);
         // A damaged logger does not follow the member table, so it knows only its signed appointment.
         metrics.standing.setAppointmentEnd(identity.appointment?.value.until ?? NaN);

@@ -25,22 +25,16 @@ export const SCHEMAS = {
   DATA_DIR: z.string(),
   /**
    * File with the secret key that authenticates the log's lines. It is created if missing, and is safer on another
-   * disk. If unset, `DATA_DIR/log-key` is used.
+   * disk. A copy with a checksum is stored next to it. If unset, `DATA_DIR/log-key` is used.
    */
   LOG_KEY_FILE: z.string(),
   /** Number of days for which entries are retained, measured by the members' log time. */
   RETENTION_DAYS: integerSetting(1, 3_650),
   /** Number of days for which evidence, operators' changes and critical threats are retained at least. */
   CRITICAL_RETENTION_DAYS: integerSetting(1, 3_650),
-  /**
-   * Number of days for which finished tickets and changes are retained at least. `auto` is 400, or `RETENTION_DAYS` for
-   * a log that a release before 0.5.0 began.
-   */
+  /** Number of days for which finished tickets and changes are retained at least. `auto` is 400. */
   AUDIT_RETENTION_DAYS: integerOrAuto(1, 3_660),
-  /**
-   * Size limit in MiB of the archive. `auto` is 3072. It is `LOG_MEBIBYTES_MAX` if that is larger or below 256, and for
-   * a log that a release before 0.5.0 began.
-   */
+  /** Size limit in MiB of the archive, above which it deletes entries early. `auto` is no limit but the disk. */
   ARCHIVE_MEBIBYTES_MAX: integerOrAuto(4, 1_048_576),
   /**
    * Size limit in MiB of the log files. Above it, the logger prunes the oldest witnessed

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type LogHead, readEntry } from '@concordat/audit-log';
@@ -203,6 +203,32 @@ it.each([
   await memoryLogger.stop();
   await files.close();
   expect([early, late?.status]).toEqual([undefined, status]);
+});
+
+it('on a full disk the audit logger deletes nothing and reports it, and logs again when there is room', async () => {
+  const disk = { blocks: 2 ** 30, bavail: 2 ** 20, bsize: 1 };
+  const statfs = jest.spyOn(fs, 'statfsSync').mockImplementation((() => disk) as never);
+  const { files, swarm, memoryLogger } = await begun(1);
+  jest.spyOn(memoryLogger.standing, 'check').mockReturnValue(undefined);
+  swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
+  await memoryLogger.start();
+  await until(
+    'the witnessed head',
+    advancing(0, () => memoryLogger.witnessed !== undefined),
+  );
+  swarm.threats?.(report(), REPORTS);
+  const whileFull = [memoryLogger.stoppage?.reason, files.chain.size];
+  disk.bavail = 2 ** 29;
+  await until(
+    'the next check',
+    advancing(10_000, () => memoryLogger.roomBytes > 0),
+  );
+  swarm.threats?.(report(), REPORTS);
+  await memoryLogger.stop();
+  statfs.mockRestore();
+  const entries = await files.index.find(() => true);
+  await files.close();
+  expect([...whileFull, entries.length]).toEqual([expect.stringContaining('its disk is full'), 1, 2]);
 });
 
 it('the audit logger requests the current membership if no member from the genesis responds', async () => {

@@ -1,36 +1,34 @@
-import { classOf, type LogEvent, ticketEvent, type TicketNote, type ChainError } from '@concordat/audit-log';
+import { classOf, type LogEvent, ticketEvent, type ChainError } from '@concordat/audit-log';
 import { askMembers, type SwarmClient } from '@concordat/client';
 import { EpochFollower, clientOnBus } from '@concordat/client/internal';
 import type { VerifierPrimitives } from '@concordat/client/verify';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
-import { subjectsOf, supports, type Epochs } from '@concordat/protocol';
+import { subjectsOf, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, StorageFailure } from '@concordat/storage';
 import { type LoggerPort, type Stoppage } from './api/log-api';
 import { type LoggerSettings } from './config';
 import { DecisionFeed } from './feeds/decision-feed';
-import { EpochFeed } from './feeds/epoch-feed';
 import { NoteDetails } from './feeds/note-details';
-import { repairOpenTickets } from './feeds/open-ticket-repair';
 import { ProofSearch } from './feeds/proof-search';
+import { createEpochFeed, createTicketFeed, type StateFeedParts } from './feeds/state-feeds';
 import { ThreatFeed } from './feeds/threat-feed';
 import { TicketCoverage } from './feeds/ticket-coverage';
-import { TicketFeed } from './feeds/ticket-feed';
+import { type TicketFeed } from './feeds/ticket-feed';
 import { Alarm } from './log/alarm';
 import { BEHIND_AFTER_MS } from './log/backlog';
 import { describeDamage, noteDamage } from './log/damage-notes';
+import { diskRoom } from './log/disk-room';
 import { Gate } from './log/gate';
 import { HeadWitness, type WitnessedHead } from './log/head-witness';
 import { Journal } from './log/journal';
 import { loggedProofs } from './log/logged-proofs';
-import { loggedOpenTickets } from './log/open-tickets';
 import { findPosition, savePosition } from './log/decision-position';
 import { Pruner } from './log/pruner';
 import { Restores } from './log/restores';
 import { type RetentionBounds, type RetentionSettings } from './log/retention-bounds';
 import { StreamCopy } from './log/stream-copy';
-import { findRevision, rememberRevision } from './log/ticket-position';
 import { Unwitnessed } from './log/unwitnessed';
 import { countedKindOf, type LoggerMetrics } from './metrics';
 import { PeriodicTask, type Schedule } from './periodic-task';
@@ -88,6 +86,9 @@ export class MemoryLogger implements LoggerPort {
   /** Describes a mismatch between the log and the head that the members have recorded. */
   private contradiction: string | undefined;
   private verifying: Promise<string | undefined> | undefined;
+  /** The bytes by which the log could still grow on its disk at the last check. */
+  roomBytes: number;
+  private readonly now = (): number => Math.max(Date.now(), this.logTime);
 
   constructor(private readonly options: MemoryLoggerOptions) {
     const { identity, bus, files, logger } = options;
@@ -122,7 +123,7 @@ export class MemoryLogger implements LoggerPort {
       table: () => this.follower.epochs.newest.table,
       logger,
     });
-    const now = (): number => Math.max(Date.now(), this.logTime);
+    const { now } = this;
     this.journal = new Journal({
       files,
       now,
@@ -133,7 +134,8 @@ export class MemoryLogger implements LoggerPort {
       this.journal.record(event, critical);
       const kind = countedKindOf(event);
       options.metrics.entries.inc(kind);
-      if (kind === 'gap') logger.warn({ event }, 'the audit log has a gap: the members had already deleted this range');
+      if (kind === 'gap')
+        logger.warn({ event }, "the audit log has a gap: the members' history no longer has this range");
     };
     this.pruner = new Pruner({
       ...options,
@@ -142,7 +144,9 @@ export class MemoryLogger implements LoggerPort {
         return this.journal.flush();
       },
     });
-    this.gate = new Gate(write, () => files.bytes / (2 * this.pruner.bounds.bytesMax));
+    this.roomBytes = diskRoom(options.settings.DATA_DIR);
+    // On a full disk the logger waits, because the members still have the new tickets, and only it has the old ones.
+    this.gate = new Gate(write, () => (this.roomBytes === 0 ? 1 : files.bytes / (2 * this.pruner.bounds.bytesMax)));
     this.restores = new Restores({
       identity,
       files,
@@ -171,6 +175,7 @@ export class MemoryLogger implements LoggerPort {
     if (!this.isConnected) return { status: 'deaf', reason: 'it cannot reach the broker' };
     const unappointed = this.standing.check();
     if (unappointed !== undefined) return { status: 'unappointed', reason: unappointed };
+    if (this.roomBytes === 0) return { status: 'full', reason: 'its disk is full: enlarge it, or free space on it' };
     const ages = [...this.behindSinceMs.values()].map((sinceMs) => performance.now() - sinceMs);
     if (Math.max(this.feed?.backlog.ageMs ?? 0, ...ages) < BEHIND_AFTER_MS) return undefined;
     return this.gate.isNearlyFull
@@ -271,9 +276,7 @@ export class MemoryLogger implements LoggerPort {
       this.wakeFeeds(feed.isBehind);
       return true;
     });
-    this.ticketFeed = this.followHistory('tickets');
-    this.followHistory('changes');
-    this.followEpochs();
+    this.followState();
     const search = new ProofSearch({ ask, threats, members: () => this.members.nodeIds });
     this.repeat('proofs', () => search.askNext());
     this.repeat('copy', () => this.streamCopy.copy());
@@ -301,38 +304,28 @@ export class MemoryLogger implements LoggerPort {
   }
 
   membersNames(): Promise<string[]> {
-    return this.createDetails().allNames();
-  }
-
-  private createDetails(): NoteDetails {
     const { identity, follower, client } = this;
-    return new NoteDetails({ swarmId: identity.swarmId, follower, client, logger: this.options.logger });
+    return new NoteDetails({ swarmId: identity.swarmId, follower, client, logger: this.options.logger }).allNames();
   }
 
-  private followHistory(of: 'tickets' | 'changes'): TicketFeed {
-    const { follower, primitives, ask, files } = this;
-    const details = this.createDetails();
-    const repair = async (revision: number): Promise<TicketNote[]> =>
-      repairOpenTickets({ tickets: this.client.tickets, details, logged: await loggedOpenTickets(files) }, revision);
-    const feed = new TicketFeed({
-      ...{ of, swarmId: this.identity.swarmId, follower, primitives, ask },
-      details,
-      ...(of === 'tickets' && { repair }),
-      confirmedEpoch: () => this.client.confirmedEpoch(),
-      findPlace: () => findRevision(files, of),
+  private followState(): void {
+    const { identity, follower, primitives, ask, client, files, retention, now } = this;
+    const parts: StateFeedParts = {
+      ...{ identity, follower, primitives, ask, client, files, retention, now, logger: this.options.logger },
       mayRecord: () => this.gate.isOpen,
       record: (note) => this.record(ticketEvent(note)),
-      settle: async (revision) => {
-        // No change is applied before protocol 3, so those revisions must not count as a gap after an upgrade.
-        const hasNoChanges = !supports(follower.epochs.newest.table, 'pendingChanges');
-        await this.journal.flush();
-        await rememberRevision(files, revision, of);
-        if (hasNoChanges) await rememberRevision(files, revision, 'changes');
-      },
-      onFailed: (reason) => {
-        this.options.logger.warn({ reason, of }, 'could not log changes of the shared state');
-        this.running.get(of)?.resetBackoff();
-      },
+      flush: () => this.journal.flush(),
+    };
+    this.ticketFeed = this.followHistory('tickets', parts);
+    this.followHistory('changes', parts);
+    const epochs = createEpochFeed(parts);
+    this.repeat('epochs', () => epochs.pull());
+  }
+
+  private followHistory(of: 'tickets' | 'changes', parts: StateFeedParts): TicketFeed {
+    const feed = createTicketFeed(of, parts, (reason) => {
+      this.options.logger.warn({ reason, of }, 'could not log changes of the shared state');
+      this.running.get(of)?.resetBackoff();
     });
     this.repeat(of, async () => {
       const hasMoved = await feed.pull();
@@ -342,21 +335,6 @@ export class MemoryLogger implements LoggerPort {
       return hasMoved;
     });
     return feed;
-  }
-
-  private followEpochs(): void {
-    const { files, epochs } = this;
-    const feed = new EpochFeed({
-      epochs,
-      findPlace: () => findRevision(files, 'epochs'),
-      mayRecord: () => this.gate.isOpen,
-      record: (note) => this.record(ticketEvent(note)),
-      settle: async (epoch) => {
-        await this.journal.flush();
-        await rememberRevision(files, epoch, 'epochs');
-      },
-    });
-    this.repeat('epochs', () => feed.pull());
   }
 
   private repeat(name: keyof typeof SCHEDULES, task: () => Promise<boolean>, more: Partial<Schedule> = {}): void {
@@ -430,11 +408,14 @@ export class MemoryLogger implements LoggerPort {
   }
 
   private async check(): Promise<boolean> {
+    this.roomBytes = diskRoom(this.options.settings.DATA_DIR);
     await this.files.check();
     if (this.gate.isOpen)
       await noteDamage(this.files, (events) => {
         for (const event of events) this.record(event);
         this.wake('alarm');
+        this.ticketFeed?.requestRepair();
+        this.wake('tickets');
         return this.journal.flush();
       });
     // A search would otherwise have to read all entries since the previous search.
@@ -446,6 +427,7 @@ export class MemoryLogger implements LoggerPort {
     const witnessed = this.witnessed?.size ?? 0;
     const hasPruned = await this.pruner.prune({ log: this.logName, witnessed, now: Date.now(), logTime: this.logTime });
     if (hasPruned) this.wake('upkeep');
+    else if (this.roomBytes === 0) this.options.logger.error({}, "the audit log's disk is full, so nothing is logged");
     else if (this.gate.isNearlyFull)
       this.options.logger.error(
         { witnessed },

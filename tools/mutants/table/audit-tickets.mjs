@@ -227,4 +227,48 @@ export const AUDIT_TICKETS = [
     patches: [patch('shared-state/tickets/lifecycle', "supports(this.parts.committee.table, 'ticketTimes')", 'true')],
     killers: [test('shared-state/tickets/times')],
   },
+  {
+    name: 'gap-recovery-skipped',
+    section: '12',
+    rule: 'The logger fetches the tickets of a gap.',
+    patches: [patch('memory-logger/feeds/ticket-feed', 'this.options.recovery?.request();', '')],
+    killers: [test('memory-logger/feeds/ticket-feed')],
+  },
+  {
+    name: 'gap-ticket-logged-twice',
+    section: '12',
+    rule: 'The logger recovers no ticket that its log has.',
+    patches: [patch('memory-logger/feeds/ticket-recovery', ' || isFinished === true', '')],
+    killers: [test('memory-logger/feeds/ticket-recovery')],
+  },
+  {
+    name: 'old-gap-reported-whole',
+    section: '12',
+    rule: 'A gap remains for the time whose tickets the members may have deleted.',
+    patches: [patch('memory-logger/feeds/gap-bounds', 'birth >= keptFrom ? 0 : keptFrom', '0')],
+    killers: [test('memory-logger/feeds/ticket-recovery')],
+  },
+  {
+    name: 'shrunk-gap-reported-whole',
+    section: '12',
+    rule: 'A gap remains if tickets have shrunk early.',
+    patches: [patch('memory-logger/feeds/gap-bounds', 'wholeRuns < retention.runs || ', '')],
+    killers: [test('memory-logger/feeds/ticket-recovery')],
+  },
+  {
+    name: 'recovery-ends-other-gap',
+    section: '12',
+    rule: 'A recovery ends only its own gap.',
+    patches: [
+      patch('audit-log/ticket-gaps', " || gap['from'] !== recovery.from || gap['through'] !== recovery.through", ''),
+    ],
+    killers: [test('memory-logger/feeds/ticket-recovery')],
+  },
+  {
+    name: 'default-limit-drops-tickets',
+    section: '12',
+    rule: 'Only a size limit that the operator has set deletes tickets early.',
+    patches: [patch('memory-logger/log/retention-bounds', '? Infinity', '? size')],
+    killers: [test('memory-logger/log/pruner')],
+  },
 ];

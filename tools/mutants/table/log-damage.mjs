@@ -85,4 +85,24 @@ export const LOG_DAMAGE = [
     patches: [patch('audit-log/damage', 'until >= since', 'until < since')],
     killers: [test('memory-logger/api/damaged-log')],
   },
+  {
+    name: 'rekey-without-witness',
+    section: '12',
+    rule: 'A new key authenticates only entries that match the witnessed head.',
+    patches: [patch('storage/audit-log/rekey', 'toHex(chain.tree.root()) !== witnessed.root', 'false')],
+    killers: [test('storage/audit-log/log-key')],
+  },
+  {
+    name: 'key-replaced-by-foreign-copy',
+    section: '12',
+    rule: 'A key file is repaired only with a key that authenticates the log.',
+    patches: [
+      patch(
+        'storage/audit-log/log-key',
+        '!(await hasOtherKey(new LogFolder(folder, nodeFileSystem, key, hash)))',
+        'true',
+      ),
+    ],
+    killers: [test('storage/audit-log/log-key')],
+  },
 ];

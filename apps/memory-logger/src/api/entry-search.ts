@@ -1,4 +1,4 @@
-import { type LogEntry, type LogQuery, matchesQuery, summaryFilter } from '@concordat/audit-log';
+import { type LogEntry, type LogQuery, matchesQuery, summaryFilter, TicketGaps } from '@concordat/audit-log';
 import { type AuditLogFiles } from '@concordat/storage';
 
 /** The bounds of one page of a search. */
@@ -35,6 +35,13 @@ export const searchEntries = (files: AuditLogFiles, query: LogQuery, bounds: Pag
   files.index.withoutPruning(() => search(files, query, bounds));
 
 /** Counts the entries which say that tickets or changes from `since` on may be missing. */
-export async function countGaps(files: AuditLogFiles, { since = 0 }: LogQuery): Promise<number> {
-  return (await files.index.find(({ topic, time }) => topic === 'loss' && time >= since)).length;
+export async function countGaps(files: AuditLogFiles, { kind, since = 0 }: LogQuery): Promise<number> {
+  if (kind !== 'finished')
+    return (await files.index.find(({ topic, time }) => topic === 'loss' && time >= since)).length;
+  return files.index.withoutPruning(async () => {
+    const gaps = new TicketGaps();
+    for await (const { entry } of files.index.select((summary) => summary.kind === 'gap' && summary.time >= since))
+      gaps.add(JSON.parse(entry) as LogEntry, { since });
+    return gaps.entries.length;
+  });
 }

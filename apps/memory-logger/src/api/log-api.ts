@@ -48,6 +48,8 @@ export interface LoggerPort {
   readonly droppedEarly?: Readonly<Record<string, number>>;
   /** Absent if the log was found damaged at startup. */
   readonly retention?: RetentionBounds;
+  /** The bytes by which the log may still grow on its disk. Absent if the log was found damaged at startup. */
+  readonly roomBytes?: number;
   /** True if the members may have finished tickets that the log does not have yet. */
   readonly isBehind?: boolean;
   /** Absent if the log was found damaged at startup. */
@@ -94,6 +96,9 @@ export class LogApi {
   status(): AnswerOf<'get_log_status'> {
     const { identity, files, damage, witnessed, sequence, stoppage, copyMissing, retention } = this.logger;
     const size = files?.durableSize ?? 0;
+    const archiveBytes = files?.archive.usage.bytes ?? 0;
+    const limit = retention?.archiveBytesMax ?? Infinity;
+    const archiveBytesMax = limit < Infinity ? limit : archiveBytes + (this.logger.roomBytes ?? Infinity);
     return {
       ...{ log: this.logger.logName, swarm_id: identity.swarmId },
       status: damage !== undefined ? 'damaged' : (stoppage?.status ?? 'healthy'),
@@ -105,11 +110,9 @@ export class LogApi {
       root: files === undefined ? null : toHex(files.chain.tree.root(size)),
       bytes: files?.bytes ?? 0,
       archived: files?.archive.usage.count ?? 0,
-      archive_bytes: files?.archive.usage.bytes ?? 0,
-      ...(retention && {
-        archive_bytes_max: retention.archiveBytesMax,
-        audit_retention_days: retention.auditAgeMaxMs / DAY_MS,
-      }),
+      archive_bytes: archiveBytes,
+      ...(archiveBytesMax < Infinity && { archive_bytes_max: archiveBytesMax }),
+      ...(retention && { audit_retention_days: retention.auditAgeMaxMs / DAY_MS }),
       dropped_early: this.logger.droppedEarly ?? {},
       witnessed: witnessed ?? null,
       sequence,

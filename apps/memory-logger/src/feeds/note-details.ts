@@ -21,7 +21,7 @@ export interface NoteDetailsOptions {
 }
 
 /** An attested item of the history, and its note without details. */
-interface Draft {
+export interface Draft {
   readonly change: Change;
   readonly note: TicketNote;
 }

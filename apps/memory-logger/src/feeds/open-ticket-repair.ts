@@ -2,7 +2,7 @@ import { type LoggedTicket, type TicketNote } from '@concordat/audit-log';
 import { StateError, type SwarmClient } from '@concordat/client';
 import { type Ticket } from '@concordat/shared-state';
 import { type NoteDetails } from './note-details';
-import { ticketNoteOf } from './ticket-note';
+import { ticketDraft } from './ticket-note';
 
 /** The dependencies of `repairOpenTickets`. */
 export interface RepairSources {
@@ -38,12 +38,6 @@ function undefinedIfDeleted(error: unknown): undefined {
   throw error;
 }
 
-function draftOf(ticket: Ticket): Parameters<NoteDetails['complete']>[0][number] {
-  const { kind, id, revision } = ticket;
-  const change = { kind: 'ticket', key: `${kind}/${id}`, revision, value: JSON.stringify(ticket) } as const;
-  return { change, note: { ...ticketNoteOf(change), recovered: true } };
-}
-
 const lossOf = ({ note: { id, kind }, ticket }: LoggedTicket): TicketNote => ({
   about: 'lost',
   id,
@@ -69,7 +63,7 @@ export async function repairOpenTickets(sources: RepairSources, revision: number
     (ticket) => ticket.revision <= revision && !loggedRevisions.has(ticket.revision),
   );
   return [
-    ...(await inGroups(missing, (group) => details.complete(group.map(draftOf)))),
+    ...(await inGroups(missing, (group) => details.complete(group.map(ticketDraft)))),
     ...ended.filter((_, at) => outcomes[at] === undefined).map(lossOf),
   ];
 }

@@ -57,6 +57,13 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
     asked: 0,
     isOpen: true,
     onAsk: () => 0,
+    recovery: {
+      isBusy: false,
+      isClosingGaps: false,
+      request: jest.fn(),
+      restart: jest.fn(),
+      step: jest.fn((): Promise<TicketNote[]> => Promise.resolve([])),
+    },
     repair: jest.fn((): Promise<TicketNote[]> => Promise.resolve([])),
   };
   const [notes, settled, failures]: [TicketNote[], number[], string[]] = [[], [], []];
@@ -80,6 +87,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
     findPlace: () => Promise.resolve(1),
     mayRecord: () => swarm.isOpen,
     repair: swarm.repair,
+    recovery: swarm.recovery,
     record: (note) => void notes.push(note),
     settle: (revision) => Promise.resolve(void settled.push(revision)),
     onFailed: (reason) => void failures.push(reason),
@@ -121,6 +129,20 @@ it('the audit logger repairs its open tickets at its start and after a gap, and 
   }
   expect(covered).toEqual([false, false, false, true, true, true, true, true]);
   expect([swarm.repair.mock.calls, notes[2]]).toEqual([[[5], [5], [9]], lost]);
+});
+
+it('the audit logger recovers tickets at its start, after a gap and after damage, and covers no revision while it closes a gap', async () => {
+  const { swarm, feed, notes } = begun();
+  const recovered = { about: 'recovery', from: 6, through: 8, complete_from: 0 } as const;
+  await feed.pull();
+  Object.assign(swarm, { compacted: 8, revision: 9 });
+  Object.assign(swarm.recovery, { isBusy: true, isClosingGaps: true });
+  await feed.pull();
+  swarm.recovery.step.mockResolvedValueOnce([recovered]);
+  expect([await feed.pull(), feed.hasLogged(9), notes.at(-1)]).toEqual([true, false, recovered]);
+  feed.requestRepair();
+  await feed.pull();
+  expect(swarm.recovery.request).toHaveBeenCalledTimes(3);
 });
 
 it('the audit logger rejects ticket changes signed in an outdated epoch', async () => {

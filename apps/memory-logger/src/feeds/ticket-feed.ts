@@ -5,6 +5,7 @@ import { BOUNDS } from '@concordat/shared-state';
 import { changeNoteOf } from './change-note';
 import { type NoteDetails } from './note-details';
 import { ticketNoteOf } from './ticket-note';
+import { type TicketRecovery } from './ticket-recovery';
 
 /** The dependencies of a TicketFeed. */
 export interface TicketFeedOptions extends AttestedPagesOptions {
@@ -14,6 +15,8 @@ export interface TicketFeedOptions extends AttestedPagesOptions {
   readonly findPlace: () => Promise<number>;
   /** Returns the notes that correct the log's open tickets at a revision. Called at the start, and after each gap. */
   readonly repair?: (revision: number) => Promise<readonly TicketNote[]>;
+  /** Fetches the other tickets that the log lacks. It begins after each repair, and takes turns with the history. */
+  readonly recovery?: Pick<TicketRecovery, 'request' | 'restart' | 'step' | 'isBusy' | 'isClosingGaps'>;
   /** Returns whether the log currently accepts entries. */
   readonly mayRecord: () => boolean;
   readonly record: (note: TicketNote) => void;
@@ -58,7 +61,13 @@ export class TicketFeed {
 
   /** Returns true if the log has all changes up to a revision on disk, or a gap in their place. */
   hasLogged(revision: number): boolean {
-    return this.settled >= revision && !this.isRepairDue && this.options.mayRecord();
+    const { recovery, mayRecord } = this.options;
+    return this.settled >= revision && !this.isRepairDue && recovery?.isClosingGaps !== true && mayRecord();
+  }
+
+  /** Compares the log with the members' tickets again. Call it when entries were found damaged. */
+  requestRepair(): void {
+    this.isRepairDue = true;
   }
 
   /**
@@ -69,7 +78,21 @@ export class TicketFeed {
     const hasMoved = await this.logNextPage();
     if (this.after !== undefined) this.settled = this.after;
     if (this.isRepairDue && this.hasCaughtUp) await this.repair(this.settled);
-    return hasMoved;
+    return (await this.recover(this.settled)) || hasMoved;
+  }
+
+  /** Takes one step of the recovery, and resolves with true if it has more. */
+  private async recover(revision: number): Promise<boolean> {
+    const { recovery, mayRecord, record, settle, onFailed } = this.options;
+    if (recovery === undefined || this.isRepairDue || !mayRecord()) return false;
+    const notes = await recovery.step(revision).catch((error: unknown) => onFailed(errorMessage(error)));
+    if (notes === undefined) return false;
+    if (!mayRecord()) recovery.restart();
+    else if (notes.length > 0) {
+      for (const note of notes) record(note);
+      await settle(revision);
+    }
+    return recovery.isBusy;
   }
 
   private async repair(revision: number): Promise<void> {
@@ -80,6 +103,7 @@ export class TicketFeed {
     if (notes === undefined || !mayRecord()) return;
     for (const note of notes) record(note);
     if (notes.length > 0) await settle(revision);
+    this.options.recovery?.request();
     this.isRepairDue = false;
   }
 

@@ -1,5 +1,6 @@
 import { type TicketNote } from '@concordat/audit-log';
-import { type Change, type Ticket } from '@concordat/shared-state';
+import { type Change, type Policy, type Ticket } from '@concordat/shared-state';
+import { type Draft } from './note-details';
 
 /** Returns the log's summary of a changed ticket, or its record of new terms, from an attested item in the history. */
 export function ticketNoteOf(change: Change): TicketNote {
@@ -18,3 +19,15 @@ export function ticketNoteOf(change: Change): TicketNote {
     ...(ticket.settled_early && { settled_early: true }),
   };
 }
+
+const recoveredDraft = (change: Change): Draft => ({ change, note: { ...ticketNoteOf(change), recovered: true } });
+
+/** Returns the draft for a ticket that was read from the members' state. */
+export function ticketDraft(ticket: Ticket): Draft {
+  const { kind, id, revision } = ticket;
+  return recoveredDraft({ kind: 'ticket', key: `${kind}/${id}`, revision, value: JSON.stringify(ticket) });
+}
+
+/** Returns the draft for a policy that was read from the members' state, which does not have its own revision. */
+export const policyDraft = (policy: Policy, revision: number): Draft =>
+  recoveredDraft({ kind: 'terms', key: `~policy/${policy.name}`, revision, value: JSON.stringify(policy) });

@@ -32,6 +32,23 @@ const headSchema = z.object({
 export type WitnessedHead = z.output<typeof headSchema>;
 const answerSchema = z.looseObject({ log_heads: z.array(headSchema).max(256) });
 
+/** Returns the last head of a logger's first log, and of each restored log. Rejects unless f + 1 members agree. */
+export async function fetchWitnessedHeads(
+  ask: Ask,
+  logger: string,
+  { nodeIds, f }: ReturnType<HeadWitnessOptions['members']>,
+): Promise<WitnessedHead[]> {
+  const answers = await Promise.allSettled(nodeIds.map((node) => ask('cluster.log-heads', {}, { node })));
+  const heads = answers.flatMap((answer) => {
+    const read = answer.status === 'fulfilled' ? answerSchema.safeParse(answer.value) : undefined;
+    return read?.success === true ? [read.data.log_heads] : [];
+  });
+  const agreed = agreedHeadsOf(logger, heads, f + 1);
+  if (agreed === undefined)
+    throw new Error(`${heads.length} members returned this log's witnessed head, but no ${f + 1} of them agree`);
+  return agreed;
+}
+
 /**
  * Submits the head (size and Merkle root) of the audit log to the members, who record it in their replicated log. Also
  * checks the audit log against the head that the members recorded earlier (Spec §12.6).
@@ -63,15 +80,7 @@ export class HeadWitness {
    */
   async checkWitnessedHead(): Promise<ChainError | undefined> {
     const { ask, identity, log, members, restores } = this.options;
-    const { nodeIds, f } = members();
-    const answers = await Promise.allSettled(nodeIds.map((node) => ask('cluster.log-heads', {}, { node })));
-    const heads = answers.flatMap((answer) => {
-      const read = answer.status === 'fulfilled' ? answerSchema.safeParse(answer.value) : undefined;
-      return read?.success === true ? [read.data.log_heads] : [];
-    });
-    const agreed = agreedHeadsOf(identity.nodeId, heads, f + 1);
-    if (agreed === undefined)
-      throw new Error(`${heads.length} members returned this log's witnessed head, but no ${f + 1} of them agree`);
+    const agreed = await fetchWitnessedHeads(ask, identity.nodeId, members());
     if (agreed.length >= this.heads.length) this.heads = agreed;
     const successor = this.heads[restores.count + 1];
     if (successor !== undefined) {

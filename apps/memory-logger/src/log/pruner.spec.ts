@@ -90,7 +90,7 @@ it("a party's admissions do not displace an operator's change from a full archiv
   expect([left.length < 100, ...left.slice(0, 2)]).toEqual([true, 0, 1]);
 });
 
-it('the archive of an earlier release opens whole, and keeps its retention time unless another is set', async () => {
+it('the archive of an earlier release opens whole, and keeps its tickets for 400 days', async () => {
   await log.pruneOnDay(8);
   const { bytes } = log.files.archive.usage;
   await log.restart(async () => {
@@ -99,10 +99,8 @@ it('the archive of an earlier release opens whole, and keeps its retention time 
     await level.put('begun', 'begun');
     await level.close();
   });
-  await log.pruneOnDay(9, { AUDIT_RETENTION_DAYS: 400 });
+  await log.pruneOnDay(400);
   expect([await log.keys(), log.files.archive.usage.bytes]).toEqual([['approved'], bytes]);
-  await log.pruneOnDay(9);
-  expect(await archived()).toEqual([1]);
 });
 
 it('a list of a period that an earlier release logged has the time of the upgrade', async () => {
@@ -120,12 +118,15 @@ it('a list of a period that an earlier release logged has the time of the upgrad
 });
 
 it.each([
-  [{}, false, 3072],
-  [{}, true, 256],
-  [{ LOG_MEBIBYTES_MAX: 16 }, false, 16],
-  [{ LOG_MEBIBYTES_MAX: 512 }, false, 3072],
-  [{ LOG_MEBIBYTES_MAX: 8000 }, false, 8000],
-  [{ ARCHIVE_MEBIBYTES_MAX: 999 }, true, 999],
-])('with %j, and an earlier release %s, the archive may have %i MiB', (settings, isOld, mebibytes) => {
-  expect(retentionBounds({ ...SETTINGS, ...settings }, isOld).archiveBytesMax).toBe(mebibytes * 2 ** 20);
+  [{}, Infinity],
+  [{ LOG_MEBIBYTES_MAX: 16 }, Infinity],
+  [{ ARCHIVE_MEBIBYTES_MAX: 999 }, 999],
+])('with %j, the archive may have %d MiB', (settings, mebibytes) => {
+  expect(retentionBounds({ ...SETTINGS, ...settings }).archiveBytesMax).toBe(mebibytes * 2 ** 20);
+});
+
+it('a small limit of the files deletes no ticket', async () => {
+  await log.finish(...Array.from({ length: 50 }, () => ({ votes: [] })));
+  await log.pruneOnDay(8, { LOG_MEBIBYTES_MAX: 0.05 });
+  expect(verified(await log.list())).toMatchObject({ count: 51, gaps: [] });
 });

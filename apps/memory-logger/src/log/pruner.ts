@@ -37,7 +37,7 @@ export class Pruner {
   private deletedBefore = 0;
 
   constructor(private readonly options: PrunerOptions) {
-    this.bounds = retentionBounds(options.settings, options.files.archive.isFromEarlierRelease);
+    this.bounds = retentionBounds(options.settings);
     this.clock = new RetentionClock(options.files);
   }
 

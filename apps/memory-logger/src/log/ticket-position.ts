@@ -57,7 +57,7 @@ function revisionIn(text: string, of: Source): number | undefined {
   // A substring search is cheaper than parsing every entry.
   const entry = text.includes(`"speaker":"${TICKET_SOURCE}"`) ? readEntry(text) : '';
   const note = typeof entry === 'string' ? undefined : ticketNoteIn(entry.event);
-  if (note === undefined || note.recovered === true) return undefined;
+  if (note === undefined || note.recovered === true || note.about === 'recovery') return undefined;
   if (note.about === 'epoch') return of === 'epochs' ? note.epoch : undefined;
   const source = ['change', 'access', 'change-gap'].includes(note.about) ? 'changes' : 'tickets';
   if (source !== of) return undefined;

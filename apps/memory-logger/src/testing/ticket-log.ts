@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ticketEvent, type TicketNote, type TicketQuery } from '@concordat/audit-log';
@@ -25,7 +25,7 @@ import {
 import { type GuardIdentity } from '@concordat/service';
 import { type AdmittedClient, attestedBytes, isFinal, type Ticket } from '@concordat/shared-state';
 import { ClientBench, idOf } from '@concordat/shared-state/testing';
-import { AuditLogFiles } from '@concordat/storage';
+import { AuditLogFiles, openLogKey } from '@concordat/storage';
 import { LogApi, type LoggerPort } from '../api/log-api';
 import { NoteDetails } from '../feeds/note-details';
 import { ticketNoteOf } from '../feeds/ticket-note';
@@ -125,8 +125,20 @@ export class TicketLog {
     return new TicketLog(await TicketLog.open(folder, segmentBytesMax), folder, segmentBytesMax);
   }
 
-  private static open(folder: string, segmentBytesMax: number): Promise<AuditLogFiles> {
-    return AuditLogFiles.open({ folder, hash: nativeHash, key: new Uint8Array(32), segmentBytesMax });
+  static async keyOf(folder: string): Promise<Uint8Array> {
+    return (await openLogKey({ folder, keyFile: join(folder, 'log-key'), hash: nativeHash })).key;
+  }
+
+  private static async open(folder: string, segmentBytesMax: number): Promise<AuditLogFiles> {
+    return AuditLogFiles.open({ folder, hash: nativeHash, key: await TicketLog.keyOf(folder), segmentBytesMax });
+  }
+
+  /** Copies this closed log, lets `change` alter the copy's directory, and opens the copy. */
+  async copy(change: (folder: string) => Promise<void>): Promise<TicketLog> {
+    const folder = mkdtempSync(join(tmpdir(), 'concordat-ticket-log-'));
+    cpSync(this.folder, folder, { recursive: true });
+    await change(folder);
+    return new TicketLog(await TicketLog.open(folder, this.segmentBytesMax), folder, this.segmentBytesMax);
   }
 
   readonly record = (note: TicketNote): Promise<void> => {
@@ -137,7 +149,7 @@ export class TicketLog {
   /** Appends the entries of tickets that differ from PAID in the given fields. */
   async finish(...tickets: readonly Partial<Ticket>[]): Promise<void> {
     const drafts = tickets.map((fields) => {
-      const revision = ++this.revision;
+      const revision = fields.revision ?? ++this.revision;
       const times = { started_at: this.now, ended_at: isFinal(fields.state ?? PAID.state) ? this.now : undefined };
       const value = JSON.stringify({ ...PAID, id: revision, revision, ...times, ...fields });
       const change = { kind: 'ticket', key: 'pay/1', revision, value } as const;

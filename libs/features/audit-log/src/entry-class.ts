@@ -20,6 +20,8 @@ export const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
 /** Returns the content of a guard's note. */
 export const contentOf = ({ note }: AnyEvent): Fields => fieldsOf(fieldsOf(fieldsOf(note)['value'])['content']);
 
+const GAP_NOTES = new Set<unknown>(['gap', 'change-gap', 'recovery', 'deleted']);
+
 /** Returns an event's class. The class depends only on the content, so it also applies to logs of earlier releases. */
 export function classOf(event: AnyEvent): EntryClass {
   if (event.kind === 'decision') return 'routine';
@@ -27,7 +29,7 @@ export function classOf(event: AnyEvent): EntryClass {
   const { about } = fieldsOf(event.note);
   if (about === 'ticket' || about === 'arguments' || about === 'lost') return 'ticket';
   // Routine traffic can cause any number of gaps, so they must not share a class with tickets or changes.
-  if (event.kind === 'gap' || about === 'gap' || about === 'change-gap' || about === 'deleted') return 'report';
+  if (event.kind === 'gap' || GAP_NOTES.has(about)) return 'report';
   const { operator, action } = contentOf(event);
   if (about !== undefined || operator !== undefined) return 'change';
   // The orchestrator repeats the protection level for subscribers that were disconnected.

@@ -48,6 +48,11 @@ function describeTicketNote(note: TicketNote, clients: Names, describeChange: De
       about: 'gap',
       what: `ticket ${note.id} (${note.kind}${note.key === null ? '' : ` ${JSON.stringify(note.key)}`}) may have run, and its outcome is missing`,
     };
+  if (note.about === 'recovery')
+    return {
+      about: 'recovery',
+      what: `the tickets of revisions ${note.from} to ${note.through} were fetched from the members${note.complete_from === 0 ? '' : `, but those that ended before ${isoTime(note.complete_from)} may be lost`}`,
+    };
   if ('through' in note)
     return {
       about: 'gap',

@@ -6,9 +6,10 @@ import { termHash } from './term-hash';
 
 /**
  * What an entry means to an auditor: a finished ticket that is `voted` on or `unvoted`, its large `arguments`, a ticket
- * that is `running` or unsure, the `loss` of tickets or changes, or a change of access by one `party`.
+ * that is `running` or unsure, the `loss` of tickets or changes, the `recovery` of a gap, or a change of access by one
+ * `party`.
  */
-export type Topic = 'voted' | 'unvoted' | 'arguments' | 'running' | 'loss' | 'party' | 'other';
+export type Topic = 'voted' | 'unvoted' | 'arguments' | 'running' | 'loss' | 'recovery' | 'party' | 'other';
 
 /** The properties by which an entry is retained and searched. */
 export interface EntrySummary extends Pick<LogEntry, 'index' | 'at' | 'critical'> {
@@ -30,6 +31,7 @@ export interface EntrySummary extends Pick<LogEntry, 'index' | 'at' | 'critical'
 function topicOf(entry: LogEntry, logged: LoggedTicket | undefined): readonly [Topic, number] {
   const { about, party, before } = entry.event.kind === 'note' ? entry.event.note : ({} as Record<string, unknown>);
   if (about === 'gap' || about === 'change-gap' || about === 'restore' || about === 'lost') return ['loss', entry.at];
+  if (about === 'recovery') return ['recovery', entry.at];
   if (about === 'deleted') return ['loss', Number(before) - 1];
   if (about === 'arguments') return ['arguments', 0];
   if (about === 'access' && party !== null) return ['party', 0];

@@ -32,7 +32,7 @@ export interface EntryTerms {
   readonly causes: readonly string[];
 }
 
-const GAPS = new Set<unknown>(['gap', 'change-gap', 'deleted', 'restore', 'damage']);
+const GAPS = new Set<unknown>(['gap', 'change-gap', 'recovery', 'deleted', 'restore', 'damage']);
 const MEMBER_FIELD = 'member/';
 const NO_TERMS = { ticket: 0, key: undefined, members: [], persons: [], causes: [] } as const;
 

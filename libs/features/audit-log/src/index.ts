@@ -66,6 +66,7 @@ export {
   unknownNameText,
 } from './known-names';
 export { changesOpenTickets, openTicketsAfter, timeProvenBy } from './open-tickets';
+export { TicketGaps } from './ticket-gaps';
 export { LISTED_NAMES_MAX, signedTicketPage, type TicketPage } from './ticket-page';
 export {
   isCarried,

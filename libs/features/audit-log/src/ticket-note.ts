@@ -50,6 +50,11 @@ const ticketNoteShape = variants('about', {
    * changed in that range.
    */
   gap: { from: integer(1), through: integer(1) },
+  /**
+   * The logger has fetched the tickets of this gap that the members still had. The log has all that ended from the time
+   * `complete_from` on, which is 0 if none is lost.
+   */
+  recovery: { from: integer(1), through: integer(1), complete_from: integer(0) },
   /** An applied change, with the names of the operators or members that approved it. `change` is null if it is large. */
   change: {
     revision: integer(1),
@@ -87,7 +92,7 @@ export type TicketNote = Shaped<typeof ticketNoteShape> &
   Shaped<typeof detailsShape> & {
     /** Present if operators settled the ticket before its receipt had expired in log time. */
     readonly settled_early?: true;
-    /** Present if the logger read the ticket from the members' state, and not in order from their history. */
+    /** Present if the logger read the ticket or policy from the members' state, and not in order from their history. */
     readonly recovered?: true;
   };
 

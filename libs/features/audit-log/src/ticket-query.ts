@@ -29,6 +29,7 @@ export function mayBeSelected({ topic, time }: EntrySummary, query: TicketQuery)
   const { since = 0, until = Infinity, approver } = query;
   if (time < since) return false;
   if (topic === 'loss') return true;
+  if (topic === 'recovery') return true;
   return time < until && (topic === 'voted' || (topic === 'unvoted' && approver === undefined));
 }
 
@@ -62,7 +63,7 @@ function matches({ note, ticket }: LoggedTicket, { kind, key, approver, agent }:
   );
 }
 
-/** Returns true for a finished ticket that matches the query, and for a loss that may include such tickets. */
+/** Returns true for a finished ticket that matches the query, and for a loss of such tickets or its recovery. */
 export function isSelected(entry: LogEntry, query: TicketQuery): boolean {
   if (!mayBeSelected(summaryOf(entry), query)) return false;
   const finished = finishedTicketIn(entry);

@@ -1,16 +1,9 @@
 export { AuditLogFiles } from './audit-log/audit-log-files';
 export { RECENT_RECEIPTS } from './audit-log/log-archive';
-export {
-  endImport,
-  hasLogFiles,
-  isImported,
-  isLogFolder,
-  OtherLog,
-  restoreAuditLog,
-  type Restored,
-} from './audit-log/restore';
+export { endImport, isImported, isLogFolder, OtherLog, restoreAuditLog, type Restored } from './audit-log/restore';
 export { type StoredEntry } from './audit-log/log-index';
-export { readLogKey } from './audit-log/log-key';
+export { openLogKey, readLogKey, storeLogKey } from './audit-log/log-key';
+export { rekeyLog } from './audit-log/rekey';
 export { LogDamage } from './audit-log/log-segment';
 export { DataFolder, type DataFolderOptions } from './data-folder';
 export { DecisionStore } from './decisions/decision-store';

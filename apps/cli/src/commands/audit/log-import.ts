@@ -1,14 +1,12 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeRange, isCovered, limitRanges } from '@concordat/audit-log';
 import { nativeHash } from '@concordat/crypto';
 import {
   FolderInUse,
-  hasLogFiles,
   isLogFolder,
   LogDamage,
+  openLogKey,
   OtherLog,
-  readLogKey,
   restoreAuditLog,
   type Restored,
 } from '@concordat/storage';
@@ -59,11 +57,14 @@ async function importLog(file: string | undefined, options: ImportOptions, sessi
 /** With a new key, no existing line would be valid, and the import would treat the whole log as lost. */
 function targetOf({ data: folder, logKey }: ImportOptions): Parameters<typeof restoreAuditLog>[0] {
   const keyFile = logKey ?? join(folder, 'log-key');
-  if (!existsSync(keyFile) && hasLogFiles(folder))
-    throw usageError(
-      `${folder} has a log, but its key ${keyFile} is missing: pass the logger's LOG_KEY_FILE with --log-key. If the key is lost, move the files entries-*.log away.`,
+  const readKey = async (): Promise<Uint8Array> => {
+    const { key, isLost } = await openLogKey({ folder, keyFile, hash: nativeHash });
+    if (!isLost) return key;
+    throw new OtherLog(
+      `${keyFile} is not the key of the log in ${folder}: pass the logger's LOG_KEY_FILE with --log-key. If the key is lost, first start the logger, which recovers the witnessed entries. If it cannot, move the key and the files entries-*.log away`,
     );
-  return { folder, hash: nativeHash, readKey: () => readLogKey(keyFile) };
+  };
+  return { folder, hash: nativeHash, readKey };
 }
 
 async function restore({ header, items }: OpenLog, options: ImportOptions, session: Session): Promise<ExitCode> {

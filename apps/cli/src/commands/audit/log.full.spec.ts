@@ -206,15 +206,24 @@ describe('`concordat audit log import`', () => {
     expect([exitCode, err, readdirSync(file('data'))]).toEqual([2, expect.stringContaining('has no log'), []]);
   });
 
-  it('changes no entry if the key is wrong, and continues once a damaged key is moved away', async () => {
+  it('repairs a damaged key from its copy', async () => {
+    await exported();
+    await expectRestored();
+    writeFileSync(file('data/log-key'), 'a'.repeat(64));
+    expect(await log('import', '--without-export', '--data', file('data'))).toMatchObject(DONE);
+    await expectRestored();
+  });
+
+  it('changes no entry if the key is lost, and continues once the entries are moved away', async () => {
     await exported();
     await expectRestored();
     const entries = file('data/entries-3.log');
     const before = readFileSync(entries);
     writeFileSync(file('data/log-key'), 'a'.repeat(64));
+    rmSync(file('data/log-key.copy'));
     for (const source of [file(), '--without-export']) {
       const { exitCode, err } = await log('import', source, '--data', file('data'));
-      expect([exitCode, err]).toEqual([1, expect.stringContaining('the key is not that of the log')]);
+      expect([exitCode, err]).toEqual([1, expect.stringContaining('is not the key of the log')]);
     }
     expect(readFileSync(entries)).toEqual(before);
     for (const path of [entries, file('data/log-key')]) rmSync(path);

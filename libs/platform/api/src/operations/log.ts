@@ -93,7 +93,7 @@ const status = z.object({
   bytes: whole,
   archived,
   archive_bytes: added('0.4.0', whole, 'The size of the archived entries with their proofs.'),
-  archive_bytes_max: added('0.5.0', whole, 'The size limit of the archive.'),
+  archive_bytes_max: added('0.5.0', whole, 'The size limit of the archive, or else the size that its disk allows.'),
   audit_retention_days: added('0.5.0', whole, 'The number of days for which finished tickets are retained.'),
   dropped_early: added(
     '0.4.0',

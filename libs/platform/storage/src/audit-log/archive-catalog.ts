@@ -11,7 +11,7 @@ export interface RetentionLimits {
   readonly auditBefore?: number;
   /** The maximum size of the log files. */
   readonly bytesMax: number;
-  /** The maximum size of the archive. Default: `bytesMax`. */
+  /** The maximum size of the archive, or Infinity. Default: `bytesMax`. */
   readonly archiveBytesMax?: number;
 }
 
@@ -52,6 +52,7 @@ const RANKS: Readonly<Record<Topic, number>> = {
   unvoted: 6,
   voted: 8,
   loss: 10,
+  recovery: 12,
 };
 const rankOf = ({ topic, critical }: CatalogItem): number => RANKS[topic] + Number(critical);
 

@@ -377,7 +377,8 @@ export class AuditLogFiles {
   }
 }
 
-function baseIn({ receipts }: LogArchive, hash: Hash, folder: string): ChainBase {
+/** Returns the start of the log's files. Throws a LogDamage if the last pruning receipt is invalid. */
+export function baseIn({ receipts }: LogArchive, hash: Hash, folder: string): ChainBase {
   const last = receipts.at(-1);
   const base = last === undefined ? FIRST : baseOf(hash, last.value);
   if (typeof base === 'string')

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { DamagedRange, PruningReceipt } from '@concordat/audit-log';
 import type { Signed } from '@concordat/guards';
-import { utf8Bytes } from '@concordat/protocol';
-import { encodeBookmark, verifyBookmark } from './log-bookmark';
+import { unlessThrown, utf8Bytes } from '@concordat/protocol';
+import { encodeBookmark, MAC_LENGTH, verifyBookmark } from './log-bookmark';
 import type { LogFolder } from './log-folder';
 
 /** What the archive must contain. A file outside the archive stores it, so that a start can name what the archive lost. */
@@ -25,6 +25,13 @@ export async function readInventory(folder: LogFolder): Promise<Inventory | unde
   const { steps, ...rest } = JSON.parse(text.slice(LABEL.length)) as Omit<Inventory, 'indexes'> & { steps: number[] };
   let index = 0;
   return { ...rest, indexes: steps.map((step) => (index += step)) };
+}
+
+/** Authenticates the inventory of another key, so that its losses stay stated. Rejects with a StorageFailure. */
+export async function rekeyInventory(folder: LogFolder): Promise<void> {
+  const text = (await folder.read(inventoryPath(folder))).toString().slice(MAC_LENGTH);
+  if (unlessThrown((): unknown => JSON.parse(text.slice(LABEL.length))) !== undefined)
+    folder.replace(inventoryPath(folder), utf8Bytes(encodeBookmark(folder.key, text)));
 }
 
 /** Replaces the inventory durably. Throws a StorageFailure. */

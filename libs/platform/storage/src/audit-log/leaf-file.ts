@@ -46,6 +46,15 @@ export class LeafFile {
     return { end, at };
   }
 
+  /** Returns a function that gives an entry's hex hash without checking its MAC. Rejects with a StorageFailure. */
+  async readUnverified(): Promise<StoredLeaves['at']> {
+    const bytes = await this.folder.read(this.path);
+    return (index) =>
+      this.offsetOf(index + 1) > bytes.length
+        ? undefined
+        : toHex(bytes.subarray(this.offsetOf(index), this.offsetOf(index) + LEAF_BYTES));
+  }
+
   /** Stores the hashes of the durable entries from `from` up to, but excluding, `to`. Throws a StorageFailure. */
   write({ tree }: LogChain, from: number, to: number): void {
     const records = Array.from({ length: to - from }, (_, at) => this.recordOf(from + at, tree.leaf(from + at)));

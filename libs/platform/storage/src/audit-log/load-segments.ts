@@ -1,9 +1,15 @@
+import { existsSync } from 'node:fs';
 import type { LogChain } from '@concordat/audit-log';
+import { nodeFileSystem } from '../node-file-system';
 import { listSegments, segmentName } from '../segment-names';
 import { LeafFile, LEAVES } from './leaf-file';
 import type { LogFolder } from './log-folder';
 import { beginsWithAlteredLine, type FoundLine, validLines } from './log-line';
 import { ENTRIES, linesOf, LogDamage, LogSegment } from './log-segment';
+
+/** Returns true if a directory has files with entries. */
+export const hasLogFiles = (folder: string): boolean =>
+  existsSync(folder) && listSegments(nodeFileSystem, folder, ENTRIES).length > 0;
 
 /** Returns the index of each file's first entry, in ascending order. A file is listed even if only its hashes remain. */
 export function listFiles({ fileSystem, path }: LogFolder): number[] {
@@ -60,7 +66,8 @@ export async function setFilesAside(folder: LogFolder): Promise<void> {
 const pathOf = ({ path }: LogFolder, prefix: string, first: number): string =>
   segmentName(path, prefix, first + 1).path;
 
-function removeFiles(folder: LogFolder, { first }: Pick<LogSegment, 'first'>): void {
+/** Deletes a file of entries and its hashes. Throws a StorageFailure. */
+export function removeFiles(folder: LogFolder, { first }: Pick<LogSegment, 'first'>): void {
   for (const prefix of [ENTRIES, LEAVES]) folder.remove(pathOf(folder, prefix, first));
 }
 

@@ -89,7 +89,7 @@ export class LogArchive {
     private known: readonly Signed<PruningReceipt>[],
     /** True if the audit log has ever had files. Missing files then mean damage, not a new log. */
     readonly isBegun: boolean,
-    /** True if a release before 0.5.0 began the log. Its disk was then sized for the retention of that release. */
+    /** True if a release before 0.5.0 began the log. That release deleted tickets without recording it. */
     readonly isFromEarlierRelease: boolean,
   ) {
     this.lock = lockOf(level);
@@ -254,7 +254,7 @@ export class LogArchive {
     await beforeDeletion?.(excess);
     await this.delete(excess);
     // LevelDB frees space only when it compacts, and rarely compacts a range that gets no new keys.
-    if (this.obsoleteBytes > archiveBytesMax / 4) {
+    if (this.obsoleteBytes > Math.min(archiveBytesMax, this.catalog.bytes + bytesMax) / 4) {
       const { gte, lt } = rangeOf('kept');
       await this.latch.runLater(this.level.location, 'index', () => this.level.compactRange(gte, lt));
       this.obsoleteBytes = 0;

@@ -2,7 +2,8 @@ import { createHmac } from 'node:crypto';
 
 const macOf = (key: Uint8Array, text: string): string =>
   createHmac('sha256', key).update('concordat/1 log-bookmark\n').update(text).digest('hex');
-const MAC_LENGTH = 64;
+/** The length of the MAC that precedes a bookmark's text. */
+export const MAC_LENGTH = 64;
 
 /**
  * Prefixes a bookmark with its MAC. Without the MAC, an attacker could move the bookmark forward and make the logger

@@ -86,5 +86,8 @@ export function* textsIn(file: Buffer): Generator<{ readonly index: number; read
   }
 }
 
+/** Returns the field `previous` of an entry's text, which canonical JSON puts last. */
+export const previousIn = (text: string): string => text.slice(-66, -2);
+
 /** Returns the field `at` of an entry's text, which canonical JSON puts first. */
 export const timeOf = (text: string): number => Number.parseInt(text.slice('{"at":'.length, 32), 10);

@@ -3,7 +3,7 @@ import { equalBytes, leafHash, toHex, utf8Bytes } from '@concordat/protocol';
 import { segmentName } from '../segment-names';
 import { LeafFile } from './leaf-file';
 import type { LogFolder } from './log-folder';
-import { encodeLine, type FoundLine, textsIn, timeOf, validLines } from './log-line';
+import { encodeLine, type FoundLine, previousIn, textsIn, timeOf, validLines } from './log-line';
 
 /** The start of the names of the files with entries. */
 export const ENTRIES = 'entries';
@@ -183,9 +183,7 @@ export class LogSegment {
 
   /** Encodes an entry of the chain. `synced` is the number of durable entries. */
   lineOf(index: number, text: string, synced: number): Uint8Array {
-    // The text ends with the field `previous`.
-    const previous = text.slice(-66, -2);
-    return utf8Bytes(encodeLine(this.folder.key, { index, previous }, { synced, text }));
+    return utf8Bytes(encodeLine(this.folder.key, { index, previous: previousIn(text) }, { synced, text }));
   }
 
   private isLeaf(index: number, text: Uint8Array): boolean {

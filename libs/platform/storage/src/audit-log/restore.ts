@@ -3,19 +3,18 @@ import { join } from 'node:path';
 import { type DamagedRange, isProvenBy, placeholderIn } from '@concordat/audit-log';
 import { fromHex, equalBytes, leafHash, utf8Bytes, toHex } from '@concordat/protocol';
 import { nodeFileSystem } from '../node-file-system';
-import { listSegments } from '../segment-names';
 import { AuditLogFiles, type AuditLogOptions } from './audit-log-files';
 import { inventoryPath } from './inventory';
-import { hasOtherKey, setFilesAside } from './load-segments';
+import { hasLogFiles, hasOtherKey, setFilesAside } from './load-segments';
 import { ARCHIVE } from './log-archive';
 import { LogFolder } from './log-folder';
-import { ENTRIES, LogDamage } from './log-segment';
+import { LogDamage } from './log-segment';
 import { setArchiveAside } from './open-archive';
 import { StagedLog, type WrittenLog } from './staged-log';
 
 interface RestoreOptions extends Pick<AuditLogOptions, 'folder' | 'hash'> {
   /** Returns the MAC key. It is called only for a valid log, so it may create the key. */
-  readonly readKey: () => Uint8Array;
+  readonly readKey: () => Uint8Array | Promise<Uint8Array>;
 }
 
 /** The directory already contains a log that is not a prefix of the log being restored, or that has another key. */
@@ -32,10 +31,6 @@ export const isImported = async (files: AuditLogFiles): Promise<boolean> =>
 
 /** Records that the logger has continued from an import. A later rollback to this state then counts as damage. */
 export const endImport = (files: AuditLogFiles): Promise<void> => files.setBookmark('', IMPORTED);
-
-/** Returns true if a directory has files with entries. */
-export const hasLogFiles = (folder: string): boolean =>
-  existsSync(folder) && listSegments(nodeFileSystem, folder, ENTRIES).length > 0;
 
 /** Returns true if a directory has any part of a log. A logger creates the archive when it first starts. */
 export const isLogFolder = (folder: string): boolean => hasLogFiles(folder) || existsSync(join(folder, ARCHIVE));
@@ -63,7 +58,7 @@ export interface Restored {
 export async function restoreAuditLog({ readKey, ...options }: RestoreOptions, log?: WrittenLog): Promise<Restored> {
   const staged = await StagedLog.write(options.folder, options.hash, log ?? { receipts: [], items: [] });
   try {
-    const { files, cut, isNew } = await openForImport({ ...options, key: readKey() }, staged);
+    const { files, cut, isNew } = await openForImport({ ...options, key: await readKey() }, staged);
     try {
       await files.verify();
       const found = files.damagedRanges;
@@ -103,9 +98,7 @@ async function openForImport(
     });
   // With the wrong key, every intact entry would count as lost.
   if (await hasOtherKey(folder))
-    throw new OtherLog(
-      `the key is not that of the log in ${folder.path}: pass the logger's LOG_KEY_FILE. If that key is damaged, move it and the files entries-*.log away`,
-    );
+    throw new OtherLog(`the key is not that of the log in ${folder.path}: pass the logger's LOG_KEY_FILE`);
   const intact = await tryOpen(false);
   const cut = intact instanceof LogDamage ? intact.message : undefined;
   const own = intact instanceof LogDamage ? await tryOpen(true) : intact;

@@ -8,8 +8,8 @@ import { restoreAuditLog, type Restored } from '../audit-log/restore';
 import type { WrittenLog } from '../audit-log/staged-log';
 import { temporaryFolder } from './temporary-folder';
 
-const hash: Hash = (...parts) => parts.reduce((sum, part) => sum.update(part), createHash('sha256')).digest();
-const key = new Uint8Array(32).fill(7);
+/** SHA-256. */
+export const hash: Hash = (...parts) => parts.reduce((sum, part) => sum.update(part), createHash('sha256')).digest();
 const signer = { publicKey: new Uint8Array(32), sign: (bytes: Uint8Array) => hash(bytes) };
 /** Pruning archives such an event. Its id does not compress, so that an archive has many blocks. */
 const proofEvent = (epoch: number): LogEvent => ({
@@ -22,6 +22,7 @@ export class LogOnDisk {
   /** The text of every entry that was written. */
   texts: string[] = [];
   log!: AuditLogFiles;
+  key: Uint8Array = new Uint8Array(32).fill(7);
 
   private constructor(readonly folder = temporaryFolder()) {}
 
@@ -51,7 +52,7 @@ export class LogOnDisk {
   }
 
   async open(): Promise<void> {
-    this.log = await AuditLogFiles.open({ folder: this.folder, hash, key, segmentBytesMax: 2_500 });
+    this.log = await AuditLogFiles.open({ folder: this.folder, hash, key: this.key, segmentBytesMax: 2_500 });
   }
 
   /** Closes the log, calls `change`, and opens the log again. */
@@ -124,6 +125,6 @@ export class LogOnDisk {
 
   /** Imports into the closed log. */
   import(log?: WrittenLog): Promise<Restored> {
-    return restoreAuditLog({ folder: this.folder, hash, readKey: () => key }, log);
+    return restoreAuditLog({ folder: this.folder, hash, readKey: () => this.key }, log);
   }
 }

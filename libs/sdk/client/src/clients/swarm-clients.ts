@@ -99,7 +99,7 @@ export class SwarmClients {
     filter: { readonly client?: string | undefined } = {},
     options: CallOptions = {},
     ...surplus: []
-  ): Promise<AccessRules & { readonly quotas: readonly QuotaReport[] }> {
+  ): Promise<AccessRules & { readonly quotas: readonly QuotaReport[]; readonly revision: number }> {
     checkOptions('clients.quotas', options, surplus);
     checkOptions('the filter of clients.quotas', filter);
     return this.order({ op: 'get_quotas', client: filter.client }, options);

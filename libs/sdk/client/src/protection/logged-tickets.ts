@@ -1,11 +1,11 @@
 import {
   finishedTicketIn,
-  isSelected,
   listedAs,
   type LogEntry,
   type LoggedTicket,
   type LogHead,
   runningTicketIn,
+  TicketGaps,
   ticketNoteIn,
   type TicketPage,
   type TicketQuery,
@@ -49,7 +49,7 @@ export interface TicketListProof extends LogHead, Caveats {
 
 /** Finds tickets among a log's entries, and verifies their receipts and arguments. */
 export class LoggedTickets {
-  private readonly gaps: LogEntry[] = [];
+  private readonly gaps = new TicketGaps();
   private readonly open = new Map<number, ListedTicket>();
   private readonly earlier: ListedTicket[] = [];
   /** The revision of each listed ticket that has finished, by its id. */
@@ -74,7 +74,7 @@ export class LoggedTickets {
     this.parts = note?.about === 'arguments' ? [...(note.part === 0 ? [] : parts), note.text] : [];
     if (note?.about === 'ticket' || note?.about === 'lost') this.open.delete(note.id);
     const logged = finishedTicketIn(entry) ?? runningTicketIn(entry);
-    if (logged === undefined && isSelected(entry, query)) this.gaps.push(entry);
+    if (logged === undefined) this.gaps.add(entry, query);
     const role = logged && listedAs(logged, query);
     if (logged === undefined || role === undefined) return undefined;
     // The logger may log a ticket again whose entry is damaged, and an import may then restore that entry.
@@ -92,7 +92,8 @@ export class LoggedTickets {
   }
 
   proofFor({ log, size, root }: LogHead, query: TicketQuery): TicketListProof {
-    const { count, earlier, unsigned, gaps } = this;
+    const { count, earlier, unsigned } = this;
+    const { entries: gaps } = this.gaps;
     return { holds: true, log, size, root, query, count, open: [...this.open.values()], earlier, unsigned, gaps };
   }
 
