@@ -91,7 +91,7 @@ function dailyUse(deployment: Deployment): void {
     await deployment.replaceAgentKey();
     await expect(deployment.operator('state put jobs/1 stolen --key old-key.json')).rejects.toThrow('have replaced');
     expect(await runAgent(deployment, 'pay 17 129900')).toEqual({ result: 'paid invoice 17', runs: 0 });
-    expect(await runAgent(deployment, 'payElsewhere 17 129900')).toEqual({ result: null, runs: 0 });
+    expect(await runAgent(deployment, 'payElsewhere 17 129900')).toEqual({ result: 'RESULT_UNAVAILABLE', runs: 0 });
     expect(await runAgent(deployment, 'pay 16 1999')).toEqual({ result: 'paid invoice 16', runs: 1 });
     expect(await runAgent(deployment, 'get jobs/1')).toEqual({ value: 'open' });
     expect(await runAgent(deployment, KEYED_CALL)).toEqual({ result: 2 });

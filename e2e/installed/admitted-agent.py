@@ -64,9 +64,9 @@ def approvals():
 
     with ThreadPoolExecutor() as pool:
         pool.submit(vote, reviewer().tickets)
-        results = [require_approval(pay, wait=120)(17) for _ in range(2)]
-        results.append(asyncio.run(require_approval(refund, wait=120)(17)))
-        results.append(langgraph.require_approval(pay, kind="mail", wait=120).invoke({"invoice": 18}))
+        results = [require_approval(pay, wait=120, repeat=False)(17) for _ in range(2)]
+        results.append(asyncio.run(require_approval(refund, wait=120, repeat=False)(17)))
+        results.append(langgraph.require_approval(pay, kind="mail", wait=120, repeat=False).invoke({"invoice": 18}))
     return {"results": results, "ran": ran}
 
 
@@ -96,7 +96,7 @@ def hold():
     other = reviewer().state
     with ThreadPoolExecutor() as pool, Swarm() as swarm:
         with other.lock("jobs/deploy", ttl=TTL_SECONDS):
-            waiting = pool.submit(swarm.state.lock, "jobs/deploy", ttl=TTL_SECONDS, wait=120)
+            waiting = pool.submit(swarm.state.lock, "jobs/deploy", ttl=TTL_SECONDS, wait=120, repeat=False)
             until(lambda: waiting.done() or other.holders("jobs/deploy")["waiters"])
         lock = waiting.result()
         Path("held").touch()

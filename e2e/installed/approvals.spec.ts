@@ -23,7 +23,7 @@ it.each([
 );
 
 it('requireApproval does not pass the global object as `this` to the wrapped function', async () => {
-  const call = `requireApproval(function unbound() { return 'this is ' + typeof this; })()`;
+  const call = `requireApproval(function unbound() { return 'this is ' + typeof this; }, { repeat: false })()`;
   const imports = `import { requireApproval } from '@concordat/client';`;
   writeFileSync(project.folder.file('unbound.mjs'), `${imports} console.log(await ${call});`);
   const program = project.start('node', 'unbound.mjs');
@@ -34,7 +34,10 @@ it('requireApproval does not pass the global object as `this` to the wrapped fun
 it('requireApproval does not rerun a function whose process was killed during the call', async () => {
   const effect = `() => { appendFileSync('runs', 'x'); process.kill(process.pid, 'SIGKILL'); }`;
   const imports = `import { appendFileSync } from 'node:fs'; import { requireApproval } from '@concordat/client';`;
-  writeFileSync(project.folder.file('crash.mjs'), `${imports} await requireApproval(${effect}, { kind: 'crash' })();`);
+  writeFileSync(
+    project.folder.file('crash.mjs'),
+    `${imports} await requireApproval(${effect}, { kind: 'crash', repeat: false })();`,
+  );
   const first = project.start('node', 'crash.mjs');
   const id = await first.ticket();
   await project.ticket('vote', id, 'approve');

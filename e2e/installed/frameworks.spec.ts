@@ -282,7 +282,9 @@ describe('agent frameworks with a running swarm', () => {
           await vote(script, 17);
           expect(await replay(script)).toEqual({ told: ['paid 17'] });
           expect(await replay(script)).toEqual({ told: [STORED_17] });
-          expect(await replay({ ...script, store: 'empty' })).toEqual({ told: [matching(/already run.*is done/)] });
+          expect(await replay({ ...script, store: 'empty' })).toEqual({
+            told: [matching(/is done.*result is unavailable/)],
+          });
           expect(paid(script)).toEqual([17]);
         });
 

@@ -19,7 +19,7 @@ const CONCURRENT_CALLS = 4;
 interface ReplicaEvent {
   readonly event: 'began' | 'paid' | 'ended' | 'returned' | 'threw';
   readonly action: string;
-  readonly receipt: string | null;
+  readonly receipt?: string;
   readonly code?: string;
   readonly ticket?: number;
 }
@@ -65,7 +65,7 @@ class Deployment {
       if (event === 'paid') this.payments.push(seen);
       if (event === 'returned' || event === 'threw') {
         open.delete(action);
-        if (event === 'returned') this.results.push(seen);
+        if (event === 'returned' || seen.code === 'RESULT_UNAVAILABLE') this.results.push(seen);
         else {
           await this.handleError(seen).catch((thrown: unknown) => this.errors.push(String(thrown)));
           open.add(action);
@@ -142,7 +142,7 @@ it.each([
     expect(errors).toEqual([]);
     expect(payments.map(({ action }) => action).sort()).toEqual([...ACTIONS].sort());
     const receipts = new Map(
-      payments.map(({ action, receipt }) => [action, settledAsDone.has(action) ? null : receipt]),
+      payments.map(({ action, receipt }) => [action, settledAsDone.has(action) ? undefined : receipt]),
     );
     expect(results).toHaveLength(2 * ACTIONS.length);
     expect(results.filter(({ action, receipt }) => receipt !== receipts.get(action))).toEqual([]);

@@ -123,9 +123,9 @@ describe("a client that is killed while executing a ticket's action, and restart
       expect(await executors.execute(ticket)).toEqual({ code: 'UNSURE' });
       expect(await standing(ticket)).toEqual(['unsure', effects]);
       await operator.tickets.finish(ticket.id, { outcome });
-      expect(await executors.execute(ticket)).toMatchObject(
-        outcome === 'done' ? { result: null, repeated: true } : { code: 'NO_EFFECT' },
-      );
+      expect(await executors.execute(ticket)).toMatchObject({
+        code: outcome === 'done' ? 'RESULT_UNAVAILABLE' : 'NO_EFFECT',
+      });
       expect(await standing(ticket)).toEqual([outcome, effects]);
     },
   );

@@ -69,7 +69,7 @@ describe("a protected function's store in PostgreSQL", () => {
         ...options,
         swarm: payer,
         store: await postgresStore(pool),
-      })(args);
+      })(args).catch(({ code }: { code: string }) => ({ code }));
     const child = spawnExecutor('approval-replica', swarm, python, { language, driver: '', place: postgres.url });
     child.stdin.write(`${JSON.stringify({ action: key, args, options })}\n`);
     let last: { event?: string; receipt?: unknown } = {};
@@ -97,7 +97,8 @@ describe("a protected function's store in PostgreSQL", () => {
       const { rows } = await pool.query('SELECT key FROM concordat_tickets WHERE key = ANY ($1) ORDER BY key', [keys]);
       const names = [/^key-\w+-0$/, /^key-\w+-0-end$/, /^scan-/, /^store-id$/];
       expect(rows).toEqual(names.map((name) => ({ key: expect.stringMatching(name) as unknown })));
-      for (const language of [first, second]) expect(await pay(language, `${first}-1`)).toBeNull();
+      for (const language of [first, second])
+        expect(await pay(language, `${first}-1`)).toMatchObject({ code: 'RESULT_UNAVAILABLE' });
     },
   );
 });

@@ -226,7 +226,12 @@ describe('tickets in the Python client', () => {
       const { id } = await approve(await project.stopped('SIGINT', 'is waiting', 'refund', '1'));
       expect(printed).toContain(`/#ticket=${id}\n`);
       expect(await project.result('refund', '1')).toBe('refunded 1');
-      const refund = requireApproval((given: object) => given, { kind: 'refund', swarm: project.local, waitMs: 0 });
+      const refund = requireApproval((given: object) => given, {
+        kind: 'refund',
+        swarm: project.local,
+        waitMs: 0,
+        repeat: false,
+      });
       expect([await refund({ order: 1, hangs: false }), refunds(1)]).toEqual(['refunded 1', 1]);
     });
 
@@ -319,9 +324,9 @@ describe('tickets in the Python client', () => {
           expect(await seen('execute', call)).toEqual({ code: 'UNSURE' });
           expect((await payer.tickets.wait(call.ticket, { until: ['unsure'] })).state).toBe('unsure');
           await payer.tickets.finish(call.ticket, { outcome });
-          expect(await seen('execute', call)).toMatchObject(
-            outcome === 'done' ? { result: null, repeated: true } : { code: 'NO_EFFECT' },
-          );
+          expect(await seen('execute', call)).toMatchObject({
+            code: outcome === 'done' ? 'RESULT_UNAVAILABLE' : 'NO_EFFECT',
+          });
           expect(await timesPaid(call.store)).toBe(paid);
         }),
       );

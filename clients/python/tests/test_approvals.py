@@ -10,6 +10,7 @@ import io
 import json
 import threading
 import unittest
+from dataclasses import field, make_dataclass
 from typing import Any
 from unittest import mock
 from urllib.parse import parse_qsl, urlsplit
@@ -214,8 +215,25 @@ class RequireApprovalDecorator(unittest.TestCase):
         for message, function, options in cases:
             self.assertRaisesRegex(TypeError, message, require_approval, function, **options)
 
+    def test_a_call_needs_key_or_repeat(self) -> None:
+        pay = require_approval(Bank().pay, swarm=folder_of(self))
+        for call in pay, pay.run, pay.request:
+            self.assertRaisesRegex(TypeError, "needs the option `key` or `repeat`", run, call([17]))
+        self.assertRaisesRegex(SwarmError, "run `concordat up`", run, pay.with_options(key="a")([17]))
+
+    def test_private_and_hidden_fields_are_refused_without_their_values(self) -> None:
+        declared: list[Any] = [("_api_key", str), ("api_key", str, field(repr=False))]
+        accounts = [make_dataclass("Account", [each])("hunter2") for each in declared]
+        accounts.append(make_dataclass("Account", [])())
+        accounts[-1]._api_key = "hunter2"
+        for account in accounts:
+            with self.assertRaisesRegex(StateError, r"to\[0\]: has the private or excluded field _?api_key") as raised:
+                Invocation(lambda to: to, "pay", {}, ([account],), {})
+            self.assertNotIn("hunter2", str(raised.exception))
+        self.assertEqual(Invocation(lambda to: to, "pay", {}, ({"_id": 1},), {}).action.arguments, {"to": {"_id": 1}})
+
     def test_the_error_explains_why_no_local_swarm_can_be_used(self) -> None:
-        pay = require_approval(Bank().pay)
+        pay = require_approval(Bank().pay, repeat=False)
         self.assertRaisesRegex(SwarmError, "run `concordat up`", run, pay.with_options(swarm=folder_of(self))([17]))
         with mock.patch.dict("os.environ", CONCORDAT_CONTEXT="", CONCORDAT_URL=Member(self).url):
             self.assertRaisesRegex(SwarmError, "CONCORDAT_URL is set", run, pay([17]))
@@ -224,7 +242,7 @@ class RequireApprovalDecorator(unittest.TestCase):
 class RepeatedApprovalCalls(unittest.TestCase):
     def setUp(self) -> None:
         swarm = Swarm(Member(self).url, genesis=GENESIS, key=PAYER)
-        self.protect = require_approval(swarm=swarm, store=folder_of(self), wait=0)
+        self.protect = require_approval(swarm=swarm, store=folder_of(self), wait=0, repeat=False)
         self.ticket = {**ASKED, "id": 1, "kind": "pay"}
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
@@ -260,9 +278,11 @@ class RepeatedApprovalCalls(unittest.TestCase):
 
 
 class StoredResults(Executor):
-    def test_each_call_warns_that_the_stored_result_is_incomplete(self) -> None:
-        pay = require_approval(lambda **_: object(), kind="pay", key="a", swarm=self.swarm, store=self.store)
-        selected = mock.patch.object(TicketChoice, "select", return_value={**self.ticket, "budget": None})
-        for _ in range(2):
-            with self.assertLogs("concordat_client", "WARNING"), selected:
+    def test_a_repeat_raises_for_a_result_that_was_not_stored_unchanged_and_run_reports_it(self) -> None:
+        pay = require_approval(lambda **_: [object()], kind="pay", key="a", swarm=self.swarm, store=self.store)
+        with mock.patch.object(TicketChoice, "select", return_value={**self.ticket, "budget": None}):
+            with self.assertLogs("concordat_client", "WARNING"):
                 pay(**PAYMENT)
+            with self.assertRaisesRegex(StateError, "^RESULT_UNAVAILABLE: the action is done") as raised:
+                pay(**PAYMENT)
+            self.assertEqual((raised.exception.result, pay.run(**PAYMENT)["result_unavailable"]), ([None], True))

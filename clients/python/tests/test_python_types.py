@@ -61,7 +61,7 @@ class Transfer:
 
     def __post_init__(self, to: str) -> None:
         self.cents += 30
-        self._to = to
+        self.payee = to
 
     @functools.cached_property
     def euros(self) -> float:
@@ -86,7 +86,7 @@ SHOWN: list[tuple[object, object]] = [
     ({8, 1}, [1, 8]),
     ({Region.EUROPE: Level.HIGH, date(2026, 1, 2): (), 3: None}, {"eu": 2, "2026-01-02": [], "3": None}),
     (Line("tea", Money(Decimal(2))), ["tea", {"$type": "Money", "amount": "2", "currency": "EUR"}]),
-    (Transfer(100, "bob"), {"$type": "Transfer", "cents": 130, "_to": "bob"}),
+    (Transfer(100, "bob"), {"$type": "Transfer", "cents": 130, "payee": "bob"}),
 ]
 
 
@@ -132,8 +132,8 @@ class Results(unittest.TestCase):
             data: bytes
 
         for value in *(each for each, _ in SHOWN), Local(b"\xff"), float("inf"), {(1, 2): frozenset([3])}:
-            result, warning = read_result(stored([value]))
-            self.assertEqual((result, repr(result), warning), ([value], repr([value]), ""))
+            result, warning, is_faithful = read_result(stored([value]))
+            self.assertEqual((result, repr(result), warning, is_faithful), ([value], repr([value]), "", True))
 
     def test_other_clients_read_plain_json(self) -> None:
         self.assertEqual(stored(Money(Decimal("0.30")))["result"], '{"amount":"0.30","currency":"EUR"}')
@@ -144,21 +144,23 @@ class Results(unittest.TestCase):
         with mock.patch.dict(globals(), Money=make_dataclass("Money", ["amount", ("fee", int, field(default=3))])):
             self.assertEqual(read_result(record)[0].fee, 3)
         with mock.patch.dict(globals(), Money=make_dataclass("Money", [("id", UUID, field(default_factory=uuid4))])):
-            result, warning = read_result(record)
-        self.assertEqual(result, {"amount": 1, "currency": Currency.EURO})
+            result, warning, is_faithful = read_result(record)
+        self.assertEqual((result, is_faithful), ({"amount": 1, "currency": Currency.EURO}, False))
         self.assertIn("have changed: Money", warning)
 
     def test_a_stored_record_cannot_import_a_module_or_call_a_function(self) -> None:
         for kind in "record", "enum", "text", "namedtuple", "unknown":
             for module, name in ("this", "Missing"), ("builtins", "len"), ("builtins", "int"):
                 shape = json.dumps({"type": kind, "module": module, "class": name})
-                result, warning = read_result(StoredOutcome(outcome="done", cost=0, result='"7"', python_types=shape))
+                result, warning, _ = read_result(
+                    StoredOutcome(outcome="done", cost=0, result='"7"', python_types=shape)
+                )
                 self.assertEqual((result, name in warning, "this" in sys.modules), ("7", True, False))
 
     def test_types_above_the_size_limit_leave_plain_json_and_a_warning(self) -> None:
         with mock.patch("concordat_client.tickets.outcomes.RESULT_BYTES_MAX", 10):
-            result, warning = read_result(stored(Decimal(1)))
-        self.assertEqual((result, "more than 10 bytes" in warning), ("1", True))
+            result, warning, is_faithful = read_result(stored(Decimal(1)))
+        self.assertEqual((result, "more than 10 bytes" in warning, is_faithful), ("1", True, False))
 
 
 class TypedEffects(Executor):

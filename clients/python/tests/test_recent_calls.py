@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import gc
-import io
 import unittest
 import uuid
 import weakref
@@ -53,7 +52,6 @@ class EqualKeys(unittest.TestCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         stack.enter_context(mock.patch.object(ApprovalSwarm, "run", self.run_once))
-        self.printed = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
 
     def run_once(self, call: ActionCall, effect: Pay, _: object) -> Any:
         yield from ()
@@ -66,10 +64,7 @@ class EqualKeys(unittest.TestCase):
     def call(self, function: Pay, **options: Any) -> object:
         return require_approval(function, kind=self.kind, swarm=self.swarm, **{"key": "invoice-17", **options})()
 
-    def warnings(self) -> int:
-        return self.printed.getvalue().count(f"{self.kind} returns the stored result of another function")
-
-    def test_other_functions_get_the_stored_result_and_one_warning_without_their_values(self) -> None:
+    def test_other_functions_get_the_stored_result(self) -> None:
         factories: list[Callable[[str], Pay]] = [
             with_token,
             lambda token: functools.partial(Bank.pay, Bank(token)),
@@ -81,29 +76,17 @@ class EqualKeys(unittest.TestCase):
             functions = [factory(f"secret-{each}") for each in "abc"]
             for key in "invoice-17", "invoice-18":
                 self.assertEqual([self.call(each, key=key) for each in functions], ["secret-a"] * 3)
-            self.assertEqual(self.warnings(), 1)
-        self.assertNotIn("secret", self.printed.getvalue())
 
     def test_closures_are_one_action_with_the_default_key_or_a_resource(self) -> None:
-        for options in {"key": None}, {"resource": "account"}:
+        for options in {"key": None, "repeat": False}, {"resource": "account"}:
             self.assertEqual([self.call(with_token(each), **options) for each in "ab"], ["a", "a"])
-
-    def test_the_same_function_or_method_causes_no_warning(self) -> None:
-        pay = with_token("ada")
-        bank = Bank("ada")
-        for _ in range(2):
-            self.call(pay)
-            self.call(bank.pay, key="invoice-18")
-        self.assertEqual(self.printed.getvalue(), "")
 
     def test_functions_and_instances_are_not_kept_in_memory(self) -> None:
         pay = with_token("ada")
         bank = Bank("bob")
         self.call(pay)
-        self.call(bank.pay, key="invoice-18")
+        self.call(bank.pay, key=None, repeat=False)
         references = weakref.ref(pay), weakref.ref(bank)
         del pay, bank
         gc.collect()
         self.assertEqual([each() for each in references], [None, None])
-        self.call(with_token("eve"))
-        self.assertEqual(self.warnings(), 1)

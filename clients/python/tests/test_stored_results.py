@@ -50,8 +50,7 @@ class CheckedRecords(Executor):
         self.end()
         for damage in DAMAGES:
             self.file.write_text(damage(self.text))
-            answer = self.pay(self.effect)
-            self.assertEqual((answer["result"], "is damaged" in answer["warning"]), (None, True))
+            self.assertIsNone(self.unavailable("is damaged", self.pay, self.effect))
         self.effect.assert_called_once()
 
     def test_a_damaged_or_foreign_record_is_not_reported(self) -> None:
@@ -65,9 +64,11 @@ class CheckedRecords(Executor):
 
     def test_a_record_without_a_check_must_match_the_digest_of_the_ticket(self) -> None:
         self.end()
-        for result, expected in ("paid 17", ["paid 17"]), ("paid 99", None):
-            self.file.write_text(json.dumps({"outcome": "done", "cost": 0, "result": f'["{result}"]'}))
-            self.assertEqual(self.pay(self.effect)["result"], expected)
+        text = json.dumps({"outcome": "done", "cost": 0, "result": '["paid 17"]'})
+        self.file.write_text(text)
+        self.assertEqual(self.pay(self.effect)["result"], ["paid 17"])
+        self.file.write_text(text.replace("17", "99"))
+        self.assertIsNone(self.unavailable("is damaged", self.pay, self.effect))
 
     def test_the_check_is_the_same_as_in_typescript(self) -> None:
         ticket = {"id": 5, "kind": "pay", "key": "Müller", "digest": "ab"}
@@ -84,7 +85,7 @@ class LazyResults(Executor):
 
     def assert_replays(self, answer: Any) -> None:
         self.assertEqual(list(answer["result"]), ["a", "b"])
-        self.assertEqual(self.pay(mock.Mock())["result"], ["a", "b"])
+        self.assertEqual(self.unavailable("iterator", self.pay, mock.Mock()), ["a", "b"])
 
     def test_a_generator_runs_before_the_report(self) -> None:
         with self.assertLogs("concordat_client"):
@@ -184,12 +185,12 @@ class StoredTypes(TestCase):
             {"order": Payment("tr_1", _private=data, quiet=data)},
         ]
         for result in results:
-            self.assertEqual(read_result(done(result, 0, started())), (result, ""))
-        self.assertEqual(read_result(done({"rows": [Row()]}, 0, started())), ({"rows": [dict(Row())]}, ""))
+            self.assertEqual(read_result(done(result, 0, started())), (result, "", True))
+        self.assertEqual(read_result(done({"rows": [Row()]}, 0, started())), ({"rows": [dict(Row())]}, "", True))
 
     def test_a_record_loses_only_its_value_of_an_unsupported_type(self) -> None:
-        result, warning = read_result(done({"order": Payment("tr_1", object(), {"a": 1})}, 0, started()))
-        self.assertEqual(result, {"order": Payment("tr_1", None, {"a": 1})})
+        result, warning, is_faithful = read_result(done({"order": Payment("tr_1", object(), {"a": 1})}, 0, started()))
+        self.assertEqual((result, is_faithful), ({"order": Payment("tr_1", None, {"a": 1})}, False))
         self.assertIn("JSON lacks: object", warning)
 
 
@@ -216,7 +217,8 @@ class SelectedResults(Executor):
             self.use(file_store(self.folder / str(number)))
             pay = self.protect(select)
             with self.assertLogs("concordat_client") as logs:
-                self.assertEqual([pay()["result"], pay()["result"]], [Payment("tr_1", TOKEN), None])
+                self.assertEqual(pay()["result"], Payment("tr_1", TOKEN))
+            self.assertIsNone(self.unavailable("was not stored", pay))
             self.assertIn("the function `stored_result` raised", logs.output[0])
             self.assert_done_once(*logs.output)
 

@@ -122,6 +122,13 @@ class Executor(unittest.TestCase):
         self.finished += [request] * (request["op"] == "finish")
         return results(call, {"ticket": self.ticket})
 
+    def unavailable(self, why: str, call: Callable[..., object], *arguments: object) -> object:
+        """Asserts that a call reports its result as unavailable, and returns the stored form."""
+        with self.assertRaisesRegex(StateError, "^RESULT_UNAVAILABLE: the action is done") as raised:
+            call(*arguments)
+        self.assertIn(why, raised.exception.message)
+        return raised.exception.result
+
     def pay(self, effect: Any, payment: Any = PAYMENT) -> Any:
         return with_ticket(self.swarm, kind="pay", store=self.store, cost=lambda each: each["amount"])(effect)(
             5, payment
@@ -177,10 +184,8 @@ class ExecutorWithFileStore(Executor):
         self.ticket = {**whole, "partial": "shrunk", "state": "done", "key": "", "executor": None, "reason": ""}
         self.refusals = {"start": "WRONG_STATE"}
         retry: Any = with_ticket(self.swarm, kind="pay", store=self.store)(effect)
-        self.assertEqual(
-            (retry(whole, PAYMENT)["result"], retry(5, PAYMENT)["result"], effect.call_count), (1, None, 1)
-        )
-        self.assertIn("without its key", retry(5, PAYMENT)["warning"])
+        self.assertIsNone(self.unavailable("without its key", retry, 5, PAYMENT))
+        self.assertEqual((retry(whole, PAYMENT)["result"], effect.call_count), (1, 1))
 
     def test_the_action_never_runs_after_a_repeated_start_is_rejected_by_a_halt(self) -> None:
         effect, self.refusals = mock.Mock(), {"start": "HALTED"}
@@ -202,9 +207,7 @@ class ExecutorWithFileStore(Executor):
         self.refusals = {"start": "WRONG_STATE"}
         for changed in {}, {"id": 6}, {"store": "other"}:
             self.ticket.update(changed, state="done", reason="")
-            answer = self.pay(effect)
-            self.assertEqual((answer["result"], answer["repeated"]), (None, True))
-            self.assertIn("no result", answer["warning"])
+            self.assertIsNone(self.unavailable("no result", self.pay, effect))
             for state in "failed", "no_effect":
                 self.ticket["state"] = state
                 self.assert_ends(state.upper(), effect)

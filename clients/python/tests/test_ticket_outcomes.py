@@ -217,14 +217,14 @@ class Sqlite(Executor):
 
 
 class ActionResults(Executor):
-    def assert_warns(self, effect: Any, warning: str) -> tuple[Any, Any]:
-        """Runs `effect` under a ticket, repeats the call, and returns both results. Both must give `warning`."""
+    def assert_warns(self, effect: Any, warning: str, is_stored: bool = False) -> tuple[Any, Any]:
+        """Runs `effect` under a ticket, repeats the call, and returns the result and its stored form."""
         self.use(file_store(folder_of(self)))
         with self.assertLogs("concordat_client", logging.WARNING):
             first = self.pay(effect)
-        repeat = self.pay(effect)
-        self.assertEqual([first["warning"], repeat["warning"], self.finished[-1]["reason"]], [warning] * 3)
-        return first["result"], repeat["result"]
+        stored = self.pay(effect)["result"] if is_stored else self.unavailable(warning, self.pay, effect)
+        self.assertEqual([first["warning"], self.finished[-1]["reason"]], [warning] * 2)
+        return first["result"], stored
 
     def test_an_unsupported_result_is_returned_unchanged_at_first_and_stored_as_json_with_a_warning(self) -> None:
         cycle: list[object] = []
@@ -269,7 +269,7 @@ class ActionResults(Executor):
         ]
         for amount, given, cost in cases:
             warning = f"the charge {given} is not an integer from 0 to 100: {cost} was booked"
-            self.assert_warns(lambda _, context, amount=amount: context.charge(amount), warning)
+            self.assert_warns(lambda _, context, amount=amount: context.charge(amount), warning, is_stored=True)
             self.assertEqual(self.response(), ("done", cost))
 
     def test_the_file_store_works_without_support_for_directory_sync(self) -> None:

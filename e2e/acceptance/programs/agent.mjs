@@ -49,7 +49,10 @@ const TASKS = {
       cost: (payment) => payment.cents,
       onWaiting: ({ id }) => print({ waiting: id }),
     });
-    const result = await pay({ invoice: Number(invoice), cents: Number(cents) });
+    const result = await pay({ invoice: Number(invoice), cents: Number(cents) }).catch((error) => {
+      if (error.code !== 'RESULT_UNAVAILABLE') throw error;
+      return error.code;
+    });
     return { result, runs };
   },
 

@@ -48,15 +48,16 @@ describe.each(FORMATS)('a bundle by esbuild (format: %s, minified: %s)', (format
     expect(await program.ended).toContain('paid invoice 17');
   });
 
-  it('keeps the names of errors, and warns of a default kind only if functions are renamed', async () => {
+  it('keeps the names of errors, and refuses a default kind only if functions are renamed', async () => {
     // A method keeps its name. The minifier could give a function one that is no valid kind, such as `$D`.
     const source = `
       import { requireApproval } from '@concordat/client';
       const { refund } = { refund(format) {} };
-      requireApproval(refund, { waitMs: 0 })('${format}').catch(({ name, code }) => console.log(name, code));`;
+      requireApproval(refund, { waitMs: 0, repeat: false })('${format}').catch(({ name, message }) => console.log(name, message));`;
     const output = await project.start('node', await bundle(source)).ended;
-    expect(output).toContain('StateError STILL_WAITING');
-    expect(output.includes('in a minified bundle')).toBe(isMinified);
+    expect(output).toMatch(isMinified ? /TypeError .*in a minified bundle/ : /StateError .*is waiting/);
+    const named = await project.start('node', await bundle(source.replace('waitMs', "kind: 'refund', waitMs"))).ended;
+    expect(named).toMatch(/StateError .*is waiting/);
   });
 
   it('connects over NATS', async () => {

@@ -19,7 +19,7 @@ def client(key_file):
     return AsyncSwarm(*servers, genesis=read(LOCAL / "genesis.json"), key=read_key(key_file))
 
 
-@require_approval
+@require_approval(repeat=False)
 async def refund(order, hangs=False):
     with open(f"refunds-{order}", "a") as refunds:
         refunds.write("x")
@@ -68,11 +68,11 @@ async def nested():
         terms = {"requesters": "anybody", "rule": 0, "executors": [swarm.tickets.id]}
         await swarm.tickets.set_policy({"name": "nested", "kinds": ["outer", "inner"], **terms})
 
-        @require_approval(swarm=swarm, store="store")
+        @require_approval(swarm=swarm, store="store", repeat=False)
         async def inner(number):
             return (await swarm.decide(number))["decided_value"]
 
-        @require_approval(swarm=swarm, store="store")
+        @require_approval(swarm=swarm, store="store", repeat=False)
         async def outer(number):
             running.append(number)
             if len(running) == count:
@@ -91,7 +91,7 @@ async def busy():
     await swarm.tickets.set_policy({"name": "deploy", "kinds": ["deploy"], **terms})
     later = []
 
-    @require_approval(swarm=swarm, store="store", resource="production")
+    @require_approval(swarm=swarm, store="store", repeat=False, resource="production")
     async def deploy(version):
         if version > 1:
             return version

@@ -3,6 +3,46 @@ import { patch, test } from './build.mjs';
 /** Mutants of `requireApproval` and `tickets.awaitApproval`. */
 export const PROTECTED_FUNCTIONS = [
   {
+    name: 'approved-call-without-choice',
+    section: '20',
+    rule: 'A protected function needs `key` or `repeat`.',
+    patches: [patch('client/approvals/require-approval', 'throw noChoice(kind);', ';')],
+    killers: [test('client/approvals/require-approval', 'requests no ticket until it has `key` or `repeat`')],
+  },
+  {
+    name: 'tool-call-without-choice',
+    section: '20',
+    rule: 'A tool call without an id needs `key` or `repeat`.',
+    patches: [patch('client/frameworks/tool-gate', 'this.checkIdentified(call.id);', '')],
+    killers: [test('client/frameworks/tool-gate', 'runs a call without a tool call id only with `key` or `repeat`')],
+  },
+  {
+    name: 'repeat-invents-a-result',
+    section: '20',
+    rule: 'A repeat whose store lacks the result throws.',
+    patches: [patch('client/tickets/ended-ticket', 'resultUnavailable === undefined', 'true')],
+    killers: [
+      test(
+        'client/approvals/require-approval',
+        'throws for a repeat whose store lacks the result, which `run` reports',
+      ),
+    ],
+  },
+  {
+    name: 'repeat-returns-an-altered-result',
+    section: '20',
+    rule: 'A repeat does not return a result that was stored in another form.',
+    patches: [patch('client/tickets/ended-ticket', ' || reason.startsWith(ALTERED)', '')],
+    killers: [test('client/approvals/require-approval', 'throws for a repeat whose stored result lacks a BigInt')],
+  },
+  {
+    name: 'ticket-shows-a-private-field',
+    section: '20',
+    rule: "The private field of a class's instance does not reach a ticket.",
+    patches: [patch('shared-state/tickets/arguments', 'hidden !== undefined', 'false')],
+    killers: [test('shared-state/tickets/arguments')],
+  },
+  {
     name: 'approved-call-uses-changed-arguments',
     section: '15',
     rule: 'A protected function receives the arguments that the approvers saw.',
@@ -32,10 +72,7 @@ export const PROTECTED_FUNCTIONS = [
     rule: 'Identical calls of a protected function share one ticket.',
     patches: [patch('client/approvals/describe-call', ': defaultKey(action)', ': randomUUID()')],
     killers: [
-      test(
-        'client/approvals/require-approval',
-        'runs only once for identical calls, whether concurrent or sequential, and prints a notice when its stored result is reused',
-      ),
+      test('client/approvals/require-approval', 'runs only once for identical calls, whether concurrent or sequential'),
     ],
   },
   {

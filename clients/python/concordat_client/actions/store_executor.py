@@ -43,8 +43,11 @@ class StoreExecutor:
             )
             try:
                 outcome = yield from attempt.run(self._run_effect)
+                if not self._returned:
+                    return outcome
                 # The effect may have run in an earlier attempt of this call, which could not report the outcome.
-                return {**outcome, "result": self._returned[0], "repeated": False} if self._returned else outcome
+                outcome.pop("result_unavailable", None)
+                return {**outcome, "result": self._returned[0], "repeated": False}
             except SwarmError as failed:
                 now = failed.ticket if isinstance(failed, StateError) else None
                 if failed.code == "WRONG_STATE" and now and now["state"] != ticket["state"]:

@@ -83,13 +83,6 @@ class ApprovalSwarm:
     def warn(self, message: str) -> None:
         notify_once(self.tickets.swarm_id, message)
 
-    def warn_of_default_key(self, problem: str) -> None:
-        if self._options.get("key") is None and self._options.get("repeat") is None:
-            self.warn(
-                f"{problem}: set the option `key` to name the action, `repeat=True` to run each call, "
-                "or `repeat=False` to keep this default"
-            )
-
     def _open_store(self) -> TicketStore:
         store = self._options.get("store") or self._default_store()
         return file_store(store) if isinstance(store, (str, os.PathLike)) else without_transaction(store)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import functools
 import inspect
-import logging
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
 
@@ -16,12 +15,12 @@ from ..steps import Steps, run_blocking
 from ..tickets.answers import Ticket
 from ..tickets.attempt import TicketedResult
 from ..tickets.effects import bridged, is_async
+from ..tickets.ended_ticket import require_result
 from .approval_swarm import ApprovalSwarm
 from .function_identity import function_caller
 from .invocation import Invocation
-from .local_swarm import notify
-from .options import ApprovalOptions, check_options, fixed_purpose, omitted_names
-from .recent_calls import check_same_callee, notify_of_other_owner, remember_owner
+from .options import ApprovalOptions, check_identified, check_options, fixed_purpose, omitted_names
+from .recent_calls import check_same_callee
 
 if TYPE_CHECKING:
     from typing_extensions import Concatenate, ParamSpec, Unpack
@@ -59,11 +58,9 @@ def _check_function(function: Function) -> None:
 
 
 def _connect(call: Invocation, options: ApprovalOptions) -> ApprovalSwarm:
+    check_identified(call.action.kind, options)
     swarm = ApprovalSwarm(options)
     check_same_callee(swarm.tickets.swarm_id, call, options)
-    swarm.warn_of_default_key(
-        f"calls of {call.action.kind} with equal arguments are one action, and only the first one runs"
-    )
     return swarm
 
 
@@ -75,28 +72,11 @@ def _request(call: Invocation, options: ApprovalOptions, _: Function) -> Steps[T
 
 def _run(call: Invocation, options: ApprovalOptions, effect: Function) -> Steps[TicketedResult]:
     swarm = _connect(call, options)
-
-    def run_effect() -> object:
-        remember_owner(swarm.tickets.swarm_id, call.action, call.owner)
-        return call.apply(effect)
-
-    outcome = yield from swarm.run(call.action, run_effect, options.get("stored_result"))
-    if outcome["repeated"]:
-        notify_of_other_owner(swarm.tickets.swarm_id, call.action, call.owner)
-    return outcome
+    return (yield from swarm.run(call.action, lambda: call.apply(effect), options.get("stored_result")))
 
 
 def _result_of(call: Invocation, options: ApprovalOptions, effect: Function) -> Steps[object]:
-    outcome = yield from _run(call, options, effect)
-    number = outcome["ticket"]["id"]
-    if outcome["repeated"] and "warning" in outcome:
-        logging.getLogger("concordat_client").warning("ticket %s: %s", number, outcome["warning"])
-    if outcome["repeated"] and options.get("key") is None:
-        notify(
-            f"{call.action.kind} has already run with these arguments (ticket {number}), so this call returns the "
-            "stored result: to run it again, set the option `repeat=True`, or pass a new value as the option `key`"
-        )
-    return outcome["result"]
+    return require_result((yield from _run(call, options, effect)))["result"]
 
 
 def _protect(function: Function, options: ApprovalOptions, known: Caller | None = None) -> Any:
@@ -159,9 +139,9 @@ def require_approval(function: Function | None = None, /, **options: Unpack[Appr
     Args:
         kind: The kind of ticket, which selects the policy. Each function needs its own. Default: the function's name.
             Its tickets are then bound to its source text, and another version of the function cannot use them.
-        key: The idempotency key. Default: a digest of the arguments, so an identical call returns the stored result.
-        repeat: If True, each call is a new action with its own approval. It excludes `key`. False selects the default
-            key without a warning.
+        key: The idempotency key. The function runs at most once per key. A call needs `key` or `repeat`.
+        repeat: If True, each call is a new action with its own approval. It excludes `key`. If False, all calls with
+            equal arguments are one action, and later ones return the stored result.
         reuse: If True, the function may run again for a key that the swarm has forgotten. By default, the store
             refuses that.
         omit: The names of parameters to leave out of the ticket, such as a framework's context. `key` or a
@@ -186,7 +166,8 @@ def require_approval(function: Function | None = None, /, **options: Unpack[Appr
     a TicketedResult, and `with_options(...)`. For a method, call them on the class: `Bank.pay.run(bank, 17)`.
 
     A call raises StateError: REJECTED, STILL_WAITING after `wait`, or UNSURE if the function raised an exception or
-    was interrupted. To report a known outcome, the function raises EffectError.
+    was interrupted. To report a known outcome, the function raises EffectError. If the action is done but the store
+    lacks its result, a call raises RESULT_UNAVAILABLE, and `run` reports that.
 
     Example:
         @require_approval(kind="pay", key=lambda invoice, _: f"invoice-{invoice}", cost=lambda _, cents: cents)

@@ -60,8 +60,6 @@ class Invocation:
         self._omitted = {name: bound.arguments.pop(name) for name in {receiver, *omitted_names(options)} if name}
         self.name = f"{getattr(function, '__module__', '')}.{getattr(function, '__qualname__', '')}"
         self.instance = self._omitted[receiver] if receiver else getattr(function, "__self__", None)
-        # Each access to a method creates another object, so its function and its instance count.
-        self.owner = (getattr(function, "__func__", function), self.instance)
         if receiver and type(self.instance) in JSON_TYPES:
             raise TypeError(
                 f"{self.name} received an argument in place of `{receiver}`: call `run`, `request` and "

@@ -70,6 +70,15 @@ def check_options(kind: str, options: ApprovalOptions) -> None:
         )
 
 
+def check_identified(caller: str, options: ApprovalOptions) -> None:
+    """Raises TypeError unless the options say whether equal calls are one action. `with_options` may still add them."""
+    if options.get("key") is None and options.get("repeat") is None:
+        raise TypeError(
+            f"{caller} needs the option `key` or `repeat`: set `key` to name the action, `repeat=True` to run each "
+            "call, or `repeat=False` to run only the first of all calls with equal arguments"
+        )
+
+
 def _is_path(value: object) -> bool:
     return value is None or isinstance(value, (str, os.PathLike))
 

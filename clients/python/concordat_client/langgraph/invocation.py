@@ -18,13 +18,14 @@ from ..actions.earlier_runs import inside_action
 from ..aio.call import AsyncCall
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..approvals.local_swarm import notify
-from ..approvals.recent_calls import notify_of_other_owner, remember_owner
+from ..approvals.options import check_identified
 from ..encoding import sha256
 from ..pools import SETUP
 from ..scope import interruptible
 from ..steps import Steps, Switch, run_blocking
 from ..tickets.attempt import TicketedResult
 from ..tickets.effects import bridged
+from ..tickets.ended_ticket import require_result
 from ..tickets.outcomes import selected_part
 from ..tickets.ticket_states import ticket_error
 from .call_lookup import CallLookup, ToolCall
@@ -124,11 +125,9 @@ class Invocation:
             raise ticket_error(error[0], error[1], None)
         # The node itself may retry a call.
         self._ended.pop(self._digest, None)
+        if not self._tool_call_id:
+            check_identified(f"a call of {self._gate.kind} without a tool call id", self._gate.options)
         swarm = ApprovalSwarm(self._gate.options)
-        if not self._id:
-            swarm.warn_of_default_key(
-                f"calls of {self._gate.kind} without a tool call id are one action if their inputs are equal"
-            )
         yield Switch(swarm.pool)
         call = ToolCall(self._id, self._input, self._conversation, paused)
         with interruptible():
@@ -143,16 +142,7 @@ class Invocation:
             "ended": self._ended,
             "owns_unmarked": call.resumes_released_pause,
         }
-
-        def run_effect() -> object:
-            remember_owner(swarm.tickets.swarm_id, action, (self._tool,))
-            return effect()
-
-        outcome = yield from swarm.run(action, run_effect, self._select, waits_for_votes=not self._pauses)
-        # A default key names the conversation, so another tenant does not share it.
-        if outcome["repeated"] and action.keyed_by == "user":
-            notify_of_other_owner(swarm.tickets.swarm_id, action, (self._tool,))
-        return outcome
+        return require_result((yield from swarm.run(action, effect, self._select, waits_for_votes=not self._pauses)))
 
     def _keep(self, output: Any) -> dict[str, Any]:
         self._output = output
@@ -172,8 +162,7 @@ class Invocation:
         if not outcome["repeated"]:
             return self._output
         ticket = outcome["ticket"]["id"]
-        what = "so this call returns the stored result" if outcome["result"] else "but its result is not available"
-        notify(f"{self._name} has already run (ticket {ticket}), {what}")
+        notify(f"{self._name} has already run (ticket {ticket}), so this call returns the stored result")
         return from_stored(outcome, self._name, self._id, for_model=self._tool_call_id is not None)
 
     def _join_pause(self, error: StateError) -> bool:

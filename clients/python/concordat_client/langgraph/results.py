@@ -35,7 +35,7 @@ def from_stored(outcome: TicketedResult, name: str, call_id: str, *, for_model: 
     A replay of the same call gets its `Command` again, because LangGraph discarded the first one. Any other call must
     not update the graph's state a second time.
     """
-    stored = outcome["result"] or {}
+    stored = outcome["result"]
     command = stored.get("command")
     if command and command["call_id"] == call_id:
         return JsonPlusSerializer().loads_typed((command["encoding"], base64.b64decode(command["data"])))
@@ -43,8 +43,7 @@ def from_stored(outcome: TicketedResult, name: str, call_id: str, *, for_model: 
     if not for_model:
         return content
     ticket = outcome["ticket"]["id"]
-    warning = f" ({outcome['warning']})" if "warning" in outcome else ""
-    note = f"This action has already run (ticket {ticket}) and was not repeated{warning}. Its stored result:"
+    note = f"This action has already run (ticket {ticket}) and was not repeated. Its stored result:"
     if isinstance(content, list) and "status" in stored:
         content = [{"type": "text", "text": note}, *content]
     else:

@@ -88,7 +88,7 @@ def require_approval(
             have the same conversation, id and input. A function receives the call's config. It excludes `key`.
         **options: The options of `concordat_client.require_approval`. Functions such as `key` receive the tool's
             arguments by name, as JSON values. By default, `kind` is the tool's name, and each call of the model has its
-            own key. Always pass `key` for payments. `repeat=True` only affects calls without a tool call id.
+            own key. Always pass `key` for payments. A call without a tool call id needs `key` or `repeat`.
     """
     if tool is None:
         return functools.partial(require_approval, pause=pause, conversation=conversation, **options)

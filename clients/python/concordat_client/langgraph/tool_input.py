@@ -15,7 +15,7 @@ from ..actions.equal_tickets import is_same_json
 from ..state.errors import refusal
 from ..tickets.argument_types import in_order
 from ..tickets.lazy_results import completed, completed_in_task, items_or
-from ..tickets.records import declared_fields, is_record
+from ..tickets.records import declared_fields, hidden_field_problem, hidden_fields, is_record
 from .generated_values import Path, generated_paths, value_at
 
 
@@ -36,7 +36,7 @@ def _attributes(record: object) -> dict[str, str]:
 
 
 def _completed(value: Any, plain: Any) -> Any:
-    """Returns pydantic's JSON of a value with the fields that it excludes, and with sets in a fixed order."""
+    """Returns pydantic's JSON of a value with sets in a fixed order. Refuses a hidden field of the input."""
     if getattr(value, "__pydantic_root_model__", False):
         return _completed(value.root, plain)
     if isinstance(value, (list, tuple, set, frozenset)) and isinstance(plain, list) and len(value) == len(plain):
@@ -47,13 +47,16 @@ def _completed(value: Any, plain: Any) -> Any:
     if not is_record(type(value)) or not isinstance(plain, dict):
         return plain
     fields = dict(plain)
+    hidden = hidden_fields(value)
     for name, attribute in _attributes(value).items():
         each = getattr(value, attribute)
-        if name in plain:
-            fields[name] = _completed(each, plain[name])
         # An excluded field that the caller did not set is the program's own data, such as a credential.
-        elif attribute in getattr(value, "model_fields_set", [attribute]):
-            fields[name] = _completed(each, to_jsonable_python(each, fallback=lambda other: type(other).__name__))
+        if name not in plain and attribute not in getattr(value, "model_fields_set", [attribute]):
+            continue
+        if attribute in hidden:
+            raise refusal("INVALID_FIELD", f"{type(value).__name__}: {hidden_field_problem(attribute)}")
+        shown = plain[name] if name in plain else to_jsonable_python(each, fallback=lambda other: type(other).__name__)
+        fields[name] = _completed(each, shown)
     return fields
 
 

@@ -55,7 +55,7 @@ class StateError(SwarmError):
         holder: After STATE_FULL for a quota, its holder: a client's full name, a party, or "~pool".
         ticket: After a call about a ticket, the ticket's current state.
         progress: After APPROVALS_PENDING, the change's id, its approvals, and the operators that are missing.
-        result: After UNREPORTED, the value that the effect returned in this call.
+        result: After UNREPORTED, the value that the effect returned. After RESULT_UNAVAILABLE, its stored form, if any.
         app_code: After APP_ERROR, the `code` of the thrown value. This and the next three need sandbox version 2.
         line: The line of the deployed code at which an application failed, starting at 1.
         column: The column in that line, starting at 1.

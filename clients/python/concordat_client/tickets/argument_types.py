@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..state.canonical import field_path
-from .records import fields_of, is_record, is_text_class, unset_fields
+from .records import fields_of, hidden_field_problem, hidden_fields, is_record, is_text_class, unset_fields
 
 # Without the class, an approval of Archive(customer=7) would cover Erase(customer=7).
 TYPE = "$type"
@@ -67,6 +67,8 @@ def _substitute(value: object, is_for_key: bool) -> object:
         raise ValueError("is a secret, and every reader of the swarm can see arguments: read it inside the function")
     if not is_record(type(value)):
         raise ValueError(f"cannot be of type {type(value).__name__}")
+    if hidden := hidden_fields(value):
+        raise ValueError(hidden_field_problem(hidden[0]))
     fields = fields_of(value)
     if TYPE in fields or UNSET in fields:
         raise ValueError(f"cannot have a field named {TYPE} or {UNSET}")

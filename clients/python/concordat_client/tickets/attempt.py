@@ -25,10 +25,10 @@ from .database_errors import is_constraint_violation, is_transient, is_value_too
 from .effects import effect_turn
 from .ended_ticket import DAMAGED as DAMAGED
 from .ended_ticket import TicketedResult as TicketedResult
-from .ended_ticket import result_of_earlier, ticket_error
+from .ended_ticket import result_of_earlier, result_of_stored, ticket_error
 from .ended_ticket import result_of_ended as result_of_ended
 from .lazy_results import completed
-from .outcomes import Selector, done, failed, no_effect, read_result, without_result
+from .outcomes import Selector, done, failed, no_effect, without_result
 from .own_failures import is_own_failure
 from .receipts import grant_error
 from .store_access import StoreAccess, store_failed
@@ -338,12 +338,12 @@ class Attempt:
         if stored["outcome"] != "done":
             message = f"ticket {known['id']} is {stored['outcome']}: {reason}"
             raise ticket_error(stored["outcome"].upper(), message, ticket) from self._raised
-        result, reason = read_result(stored) if own is None else (own.value, reason)
-        answer = TicketedResult(result=result, ticket=ticket, repeated=own is None)
+        if own is None:
+            return result_of_stored(ticket, stored)
+        answer = TicketedResult(result=own.value, ticket=ticket, repeated=False)
         if reason:
             answer["warning"] = reason
-            if own is not None:
-                _log.warning("ticket %s: %s", known["id"], reason)
+            _log.warning("ticket %s: %s", known["id"], reason)
         return answer
 
     def _report_unknown(self, known: Ticket, is_damaged: bool) -> TicketedResult:

@@ -16,6 +16,7 @@ from .attempt import Action, Attempt, Effect
 from .attempt import EffectContext as EffectContext
 from .attempt import TicketedResult as TicketedResult
 from .effects import bridged, is_async, nestable
+from .ended_ticket import require_result
 from .outcomes import Selector, check_selector
 from .receipts import CLOCK_ERROR_SECONDS
 from .store_access import StoreAccess
@@ -125,6 +126,7 @@ def with_ticket(
     rejected `start`, or one of these:
         NO_EFFECT: The action did not happen.
         FAILED: The effect reported a failure with EffectError.
+        RESULT_UNAVAILABLE: The action is done, but the store lacks its result or could not keep it unchanged.
         UNSURE: The effect began, but its outcome is unknown. Inspect the resource and settle the ticket.
         UNREPORTED: The store has the outcome, but the swarm does not. Call again.
         STILL_RUNNING: Another call is running the effect. Call again.
@@ -170,13 +172,13 @@ def with_ticket(
 
     def decorate(effect: Effect) -> TicketedCall | AsyncTicketedCall:
         def call(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:
-            return run_blocking(attempt(ticket, arguments, **options).run(effect))
+            return require_result(run_blocking(attempt(ticket, arguments, **options).run(effect)))
 
         async def awaited(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:
             running = AsyncCall(client._session.pools.of_store(store.id))
             takes_turns = store.rolls_back and is_async(effect)
             blocking = bridged(running, nestable(effect) if takes_turns else effect)
-            return await running.run(attempt(ticket, arguments, **options).run(blocking, takes_turns))
+            return require_result(await running.run(attempt(ticket, arguments, **options).run(blocking, takes_turns)))
 
         return awaited if is_async(effect) or isinstance(swarm, AsyncSwarm) else call
 

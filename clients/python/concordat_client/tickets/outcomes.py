@@ -10,7 +10,7 @@ import json
 import math
 import numbers
 from collections.abc import Callable
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 from ..values import written
 from .answers import Ticket
@@ -26,6 +26,8 @@ RESULT_BYTES_MAX = 16 * 1024 * 1024
 # The start of a ticket's reason if the ticket is done but its result was not stored. The TypeScript client uses the
 # same text.
 NOT_STORED = "the result was not stored"
+# The start of the reason if the stored result is not the effect's result.
+ALTERED = "the stored result"
 REASON_BYTES_MAX = 512
 
 # The type of the option `stored_result`.
@@ -62,16 +64,14 @@ def _add_result(stored: StoredOutcome, value: object) -> str | None:
         return f"{NOT_STORED}: it has more than {RESULT_BYTES_MAX} bytes"
     stored["result"] = text
     if len(types.encode()) > RESULT_BYTES_MAX:
-        return f"the stored result is plain JSON: its types have more than {RESULT_BYTES_MAX} bytes"
+        return f"{ALTERED} is plain JSON: its types have more than {RESULT_BYTES_MAX} bytes"
     if shape:
         stored["python_types"] = types
     remarks = {
         "omits objects that may hold credentials": encoder.omitted,
         "differs in values that JSON lacks": encoder.changed,
     }
-    return "; ".join(
-        f"the stored result {what}: {', '.join(sorted(names))}" for what, names in remarks.items() if names
-    )
+    return "; ".join(f"{ALTERED} {what}: {', '.join(sorted(names))}" for what, names in remarks.items() if names)
 
 
 def check_selector(select: object) -> None:
@@ -98,15 +98,25 @@ def _add_selected(stored: StoredOutcome, value: object, select: Selector) -> str
     return _add_result(stored, part)
 
 
-def read_result(stored: StoredOutcome) -> tuple[Any, str]:
-    """Returns the stored result with its Python types, and the outcome's warning, which may be empty."""
+class StoredResult(NamedTuple):
+    value: Any
+    # It may be empty.
+    warning: str
+    # False if `value` is not what the effect returned.
+    is_faithful: bool
+
+
+def read_result(stored: StoredOutcome) -> StoredResult:
+    """Returns the stored result with its Python types. Every release has named a lost or altered one in the reason."""
     decoder = ResultDecoder()
     result = decoder.decode(
         json.loads(stored.get("result") or "null"), json.loads(stored.get("python_types") or "null")
     )
+    reason = stored.get("reason") or ""
     missing = ", ".join(sorted(decoder.missing))
     remark = missing and f"the result has JSON in place of classes that are not imported or have changed: {missing}"
-    return result, "; ".join(filter(None, (stored.get("reason"), remark)))
+    is_faithful = not missing and not reason.startswith((NOT_STORED, ALTERED))
+    return StoredResult(result, "; ".join(filter(None, (reason, remark))), is_faithful)
 
 
 def _cost_of(amount: Any, ticket: Ticket) -> tuple[int, str | None]:

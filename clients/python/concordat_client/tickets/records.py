@@ -71,6 +71,27 @@ def _is_data(cls: type, name: str) -> bool:
     return not is_cache and name not in ("__orig_class__", "__pydantic_initialised__")
 
 
+def hidden_fields(record: object) -> list[str]:
+    """Returns the attributes that are private by their name, or that the class leaves out of its dumps or its repr."""
+    cls = type(record)
+    extra = getattr(record, "__pydantic_extra__", None) or {}
+    # A dataclass of pydantic has both sorts of fields, and a field of pydantic 1 keeps its settings in `field_info`.
+    declared = [*declared_fields(cls).items(), *getattr(cls, "__pydantic_fields__", {}).items()]
+    marked = {name for name, field in declared if _is_hidden(getattr(field, "field_info", field))}
+    return [name for name in fields_of(record) if name in marked or (name.startswith("_") and name not in extra)]
+
+
+def hidden_field_problem(name: str) -> str:
+    return (
+        f"has the private or excluded field {name}, and every reader of the swarm can see arguments: "
+        "make it a public field, or pass it outside the ticket, as in a parameter that the option `omit` names"
+    )
+
+
+def _is_hidden(field: Any) -> bool:
+    return bool(getattr(field, "exclude", None) or getattr(field, "exclude_if", None)) or field.repr is False
+
+
 def unset_fields(record: Any) -> list[str]:
     """Returns the fields that a model's `exclude_unset` omits."""
     cls = type(record)

@@ -12,8 +12,8 @@ from .answers import Ticket
 from .client import Tickets
 from .due_records import DueRecord, StorePruning
 from .marker_format import end_of
-from .record_check import UnreadableRecordError, hash_of
 from .policy_rules import KEEP_MS
+from .record_check import UnreadableRecordError, hash_of
 from .store_access import StoreAccess
 from .stores import Marker, StoredGrant, StoredOutcome, stored_grant
 

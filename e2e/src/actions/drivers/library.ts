@@ -33,6 +33,7 @@ export class LibraryDriver implements Driver {
     for (;;) {
       const { saved, text, code, isForModel } = (await replica.program.receive()) as Report;
       if (saved !== undefined) this.pausedRuns.set(run, saved);
+      else if (text.includes('but its result is unavailable')) return { status: 'success', text };
       else if (code !== undefined) return refusal(text, code);
       else if (isForModel && !/^(receipt|This action has already run)/.test(text)) return refusal(text);
       else return { status: 'success', text };

@@ -15,8 +15,18 @@ function effectOf({ kind, code, bankUrl, token }) {
   return Object.defineProperty(effect, 'name', { value: kind });
 }
 
+function protect(effect, options, repeat) {
+  try {
+    return requireApproval(effect, { ...options, repeat });
+  } catch (error) {
+    // Version 0.3.0 has no such option.
+    if (repeat || !error.message.startsWith('repeat: unknown option')) throw error;
+    return requireApproval(effect, options);
+  }
+}
+
 async function callFunction(call, options) {
-  const pay = requireApproval(effectOf(call), { ...options, ...(call.repeats && { repeat: true }) });
+  const pay = protect(effectOf(call), options, call.repeats === true);
   return { text: String(await pay({ value: call.value, ...('cents' in call && { cents: call.cents }) })) };
 }
 

@@ -9,6 +9,7 @@ from pathlib import Path
 from urllib.request import Request, urlopen
 
 from concordat_client import StateError, Swarm, read, read_key, require_approval
+from concordat_client.approvals.options import ApprovalOptions
 
 MODE = sys.argv[1]
 AHEAD_SECONDS = int(Path("clock").read_text()) / 1000
@@ -54,8 +55,9 @@ def effect_of(call):
 
 
 def call_function(call, options):
-    if call.get("repeats"):
-        options["repeat"] = True
+    # Version 0.3.0 has no such option.
+    if "repeat" in ApprovalOptions.__annotations__:
+        options["repeat"] = bool(call.get("repeats"))
     arguments = [call[name] for name in ("value", "cents") if name in call]
     result = require_approval(**options)(effect_of(call))(*arguments)
     report(text=str(asyncio.run(result) if MODE == "async" else result))

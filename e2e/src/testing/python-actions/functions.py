@@ -52,11 +52,6 @@ class Functions(Scene):
         self.assertEqual([export(each, 2026) for each in contexts], ["ann", "bob", "ann"])
         self.assertEqual([each["arguments"] for each in self.tickets()], ['{"year":2026}'] * 2)
 
-    def test_warns_once_unless_the_program_has_chosen_key_or_repeat(self):
-        for options, count in ({"key": "a"}, 0), ({"repeat": False}, 0), ({}, 1), ({}, 1):
-            self.assert_fails("STILL_WAITING", self.protect(**options), 1)
-            self.assertEqual(self.printed.getvalue().count("only the first one runs"), count)
-
     def test_an_approval_does_not_cover_the_same_code_with_another_fixed_purpose(self):
         def handler(purpose):
             def act():
@@ -93,8 +88,8 @@ class Functions(Scene):
             self.fail("the function ran without approval")
 
         self.assert_fails("STILL_WAITING.*withdrawn", self.protect(repeat=True), 1)
-        options = {**self.options, "wait": 60, "on_waiting": lambda _: asyncio.current_task().cancel()}
-        self.assertRaises(asyncio.CancelledError, asyncio.run, require_approval(restart, repeat=True, **options)())
+        options = {**self.options, "repeat": True, "wait": 60, "on_waiting": lambda _: asyncio.current_task().cancel()}
+        self.assertRaises(asyncio.CancelledError, asyncio.run, require_approval(restart, **options)())
         OPERATOR.wait(self.tickets()[-1], wait=60)
         self.assert_states("revoked", "revoked")
 

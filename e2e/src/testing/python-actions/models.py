@@ -14,9 +14,8 @@ T = TypeVar("T")
 
 class Payment(BaseModel, extra="allow", frozen=True):
     amount: Decimal = Field(alias="sum")
-    account: str = Field(exclude=True)
+    account: str
     due: date | None = None
-    _route: str = "fast"
 
     @field_validator("amount")
     @classmethod
@@ -31,7 +30,6 @@ class Page(BaseModel, Generic[T]):
 class Old(v1.BaseModel):
     id: UUID
     note: str = ""
-    _route: str = v1.PrivateAttr("slow")
 
 
 @dataclasses.dataclass(slots=True)
@@ -39,6 +37,32 @@ class Link:
     url: HttpUrl
 
 
+class Private(BaseModel):
+    _token: str = "hunter2"
+
+
+class Excluded(BaseModel):
+    token: str = Field("hunter2", exclude=True)
+
+
+class Unprinted(BaseModel):
+    token: str = Field("hunter2", repr=False)
+
+
+class OldPrivate(v1.BaseModel):
+    _token: str = v1.PrivateAttr("hunter2")
+
+
+class OldExcluded(v1.BaseModel):
+    token: str = v1.Field("hunter2", exclude=True)
+
+
+@dataclasses.dataclass
+class ExcludedData:
+    token: str = Field("hunter2", exclude=True)
+
+
+HIDING = Private, Excluded, Unprinted, OldPrivate, OldExcluded, ExcludedData
 PAYMENT = Payment(sum="1.50", account="bob", memo="rent")
 
 
@@ -47,9 +71,9 @@ class Models(Scene):
         super().setUp()
         self.echo = require_approval(lambda value: self.ran.append(value) or value, **self.options)
 
-    def test_approvers_see_aliased_excluded_extra_and_private_fields(self):
+    def test_approvers_see_aliased_and_extra_fields(self):
         self.assert_fails("STILL_WAITING", self.echo, PAYMENT)
-        fields = {"amount": "2.5", "account": "bob", "due": None, "memo": "rent", "_route": "fast"}
+        fields = {"amount": "2.5", "account": "bob", "due": None, "memo": "rent"}
         self.assertEqual(self.approve(), {"value": {"$type": "Payment", "$unset": ["due"], **fields}})
 
     def test_an_explicit_default_is_the_same_action_but_needs_its_own_approval(self):
@@ -73,3 +97,13 @@ class Models(Scene):
         self.assert_fails(r"INVALID_FIELD.*items\[0\]: is a secret", self.echo, Page(items=[SecretStr("a")]))
         self.assert_fails("INVALID_FIELD.*extra field", self.echo, Payment(sum=9000, amount=1, account="bob"))
         self.assert_states()
+
+    def test_a_private_or_excluded_field_is_refused(self):
+        for cls in HIDING:
+            self.assert_fails("INVALID_FIELD.*private or excluded field _?token", self.echo, [cls()])
+        self.assert_states()
+
+    def test_a_stored_result_keeps_its_private_and_excluded_fields(self):
+        self.policy(rule=0)
+        create = require_approval(lambda: [cls() for cls in HIDING], **self.options)
+        self.assertEqual(create(), create())

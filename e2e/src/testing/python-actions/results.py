@@ -19,6 +19,9 @@ class Exchange:
     headers: object
 
 
+STORED = [None, Exchange(200, None), {"headers": None}]
+
+
 def returning(value):
     return lambda: value
 
@@ -35,14 +38,14 @@ class Results(Scene):
     def test_no_headers_of_requests_or_httpx_are_stored(self):
         url = read(LOCAL / "addresses.json")["nodes"][0]["url"]
 
-        @require_approval(**self.options, repeat=False)
+        @require_approval(**self.options)
         def fetch(library):
             response = {"requests": requests, "httpx": httpx}[library].get(url, headers={"x-any-name": TOKEN})
             return [response, Exchange(200, response.request.headers), {"headers": response.headers}]
 
         for library in "requests", "httpx":
             self.assertEqual(fetch(library)[1].headers["x-any-name"], TOKEN)
-            self.assertEqual(fetch(library), [None, Exchange(200, None), {"headers": None}])
+            self.assertEqual(self.assert_fails("RESULT_UNAVAILABLE", fetch, library).result, STORED)
 
     def test_an_async_function_stores_the_selected_part(self):
         @require_approval(**self.options, key="17", stored_result=lambda transfer: transfer["id"])

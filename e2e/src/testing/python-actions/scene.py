@@ -25,7 +25,7 @@ AGENT = client(Key())
 class Scene(unittest.TestCase):
     def setUp(self):
         self.kind = f"kind_{uuid.uuid4().hex}"
-        self.options = {"kind": self.kind, "swarm": AGENT, "store": "store", "wait": 0}
+        self.options = {"kind": self.kind, "swarm": AGENT, "store": "store", "wait": 0, "repeat": False}
         self.ran = []
         self.policy()
         stack = contextlib.ExitStack()

@@ -22,7 +22,8 @@ RANDOM_ID = "call_9fKq2LmX7tRb41Zc"
 
 class Order(BaseModel):
     amount: Decimal
-    account: str = Field(exclude=True)
+    account: str
+    token: str = Field("hunter2", exclude=True)
     id: uuid.UUID = Field(default_factory=uuid.uuid4, alias="orderId")
 
 
@@ -116,13 +117,12 @@ class Tools(Scene):
         (warning,) = [line for line in self.printed.getvalue().splitlines() if "tested version" in line]
         self.assertRegex(warning, r"lacks `__pregel_scratchpad`.*langgraph \d")
 
-    def test_another_tool_with_the_same_key_gets_the_stored_result_and_one_warning(self):
+    def test_another_tool_with_the_same_key_gets_the_stored_result(self):
         def protect_for(token):
             return self.protect(lambda: token, key="invoice-17")
 
         self.policy(rule=0)
         self.assertEqual([protect_for(token).invoke({}) for token in ("old", "new", "newer")], ["old"] * 3)
-        self.assertEqual(self.printed.getvalue().count("another function object"), 1)
 
     def test_a_later_turn_with_the_same_call_id_runs_but_a_fork_does_not(self):
         self.policy(rule=0)
@@ -154,6 +154,17 @@ class Tools(Scene):
             asyncio.run(graph.ainvoke(None, thread("a")))
             self.assertEqual(self.ran.pop(), (Order(**seen["order"]), datetime.fromisoformat(seen["at"])))
         self.assert_states("done", "done", "done")
+
+    def test_an_input_that_sets_an_excluded_field_is_refused(self):
+        call = self.call(order={"amount": "1.50", "account": "bob", "token": "other"})
+        pay = self.protect(lambda order, at: None, OrderInput)
+        self.assert_fails("INVALID_FIELD.*excluded field token", pay.invoke, call)
+        self.assert_states()
+
+    def test_a_call_without_an_id_needs_key_or_repeat_also_in_a_node(self):
+        switch = self.protect(lambda value: value, repeat=None)
+        for call in switch.invoke, lambda given: graph_of(lambda _: switch.invoke(given)).invoke({"messages": []}):
+            self.assertRaisesRegex(TypeError, "needs the option `key` or `repeat`", call, {"value": "on"})
 
     def test_another_tool_with_the_same_name_does_not_use_the_approval(self):
         archive = self.protect(lambda: "archived", kind=None)

@@ -9,13 +9,8 @@ export type { MemberEndpoint } from './swarm/links/create-http-link';
 export { connect, type ConnectOptions } from './swarm/connect';
 
 // Protecting a function
-export {
-  type EffectContext,
-  withTicket,
-  type TicketedCall,
-  type WithTicketOptions,
-  type TicketedResult,
-} from './tickets/with-ticket';
+export { type EffectContext, withTicket, type TicketedCall, type WithTicketOptions } from './tickets/with-ticket';
+export type { TicketedResult } from './tickets/types';
 export type { PerCall, RequireApprovalOptions } from './approvals/approval-options';
 export { type ProtectedFunction, requireApproval } from './approvals/require-approval';
 

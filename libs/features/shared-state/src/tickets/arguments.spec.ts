@@ -105,3 +105,11 @@ describe('the arguments of the action that a ticket approves', () => {
     expect(new Set(others.map((other) => argumentsDigest(portableHash, { ...action, ...other }))).size).toBe(6);
   });
 });
+
+it("the arguments of a ticket cannot have a private field of a class's instance", () => {
+  class Account {
+    readonly _id = 1;
+  }
+  expect(() => canonicalArguments({ to: new Account() })).toThrow('arguments.to: has the private field _id');
+  expect(canonicalArguments({ _id: 1 })).toBe('{"_id":1}');
+});

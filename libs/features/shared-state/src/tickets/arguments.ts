@@ -31,6 +31,13 @@ function hasInheritedMembers(value: object): boolean {
   return Reflect.ownKeys(prototype).some((name) => name !== 'constructor') || hasInheritedMembers(prototype);
 }
 
+/** Returns the field of a class's instance that its name marks as private. In a plain object, such as `{ _id }`, it is data. */
+function privateFieldOf(value: object): string | undefined {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return undefined;
+  return Object.entries(value).find(([field, each]) => field.startsWith('_') && each !== undefined)?.[0];
+}
+
 /** Validates a value while writing it. A validated copy would need kilobytes for each object with a numeric field name. */
 function written(value: unknown, path: string, depth: number): string {
   const refuse = (problem: string): never => {
@@ -51,6 +58,11 @@ function written(value: unknown, path: string, depth: number): string {
   if (hasInheritedMembers(value))
     return refuse(
       'must be a plain object, or an instance of a class without methods and getters: pass its fields, or a string',
+    );
+  const hidden = privateFieldOf(value);
+  if (hidden !== undefined)
+    return refuse(
+      `has the private field ${hidden}, and every reader of the swarm can see arguments: pass a plain object with only the public fields`,
     );
   const members = Object.entries(value)
     .filter(([, each]) => each !== undefined)

@@ -1,7 +1,6 @@
 import { type Ticket } from '@concordat/client';
-import { isRecord } from '@concordat/protocol';
 import { shortened } from '@concordat/tooling';
-import { fieldsOf, itemsOf, type Reply, resultReply, textAt, withFields } from './json-rpc';
+import { fieldsOf, type Reply, resultReply, textAt, withFields } from './json-rpc';
 import { ReplyError } from './reply-outcome';
 
 /** The key in `_meta` under which programs find the status of an answer. */
@@ -39,26 +38,12 @@ export function stillRunning(ticket: number, unsureAt: number | null = null): Re
 
 const OVERTAKEN = 'Other calls have run since then, and may have undone its effect.';
 const SECOND_RUN = 'Repeat the call only if you want the tool to run a second time, which needs a new approval.';
-/** The keywords of an object's schema that cannot reject an empty object, if `required` is empty. */
-const LENIENT_KEYWORD = /^(\$schema|\$defs|type|title|description|properties|additionalProperties|required)$/;
 
-const acceptsEmpty = (schema: unknown): boolean =>
-  isRecord(schema) &&
-  schema['type'] === 'object' &&
-  itemsOf(schema['required']).length === 0 &&
-  Object.keys(schema).every((keyword) => LENIENT_KEYWORD.test(keyword));
-
-/**
- * Returns the answer for a ticket that has run, but whose result is not available. Clients reject a success that does
- * not match the tool's output schema. `schema` is null if the tool has none, and undefined if that is unknown.
- */
-export function withoutResult({ id, state }: Ticket, schema: unknown, isOvertaken: boolean): Reply {
+/** Returns the answer for a ticket that has run, but whose result is not available. */
+export function withoutResult({ id, state }: Ticket, isOvertaken: boolean): Reply {
   const doubt = isOvertaken ? ' Later calls may have undone its effect.' : '';
   const text = `an identical earlier call has ended as ${state} (ticket ${id}), but its result is not available. The tool did not run again.${doubt} ${SECOND_RUN}`;
-  const reply = notice('settled', text, id);
-  if (state !== 'done' || (schema !== null && (isOvertaken || !acceptsEmpty(schema)))) return reply;
-  const success = { isError: 'false', ...(schema !== null && { structuredContent: '{}' }) };
-  return { ...reply, text: withFields(reply.text, success) };
+  return notice('settled', text, id);
 }
 
 /**

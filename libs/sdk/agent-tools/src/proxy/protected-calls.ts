@@ -66,10 +66,10 @@ export class ProtectedCalls {
   constructor(
     private readonly own: OwnRequests,
     private readonly options: ProtectionOptions,
-    private readonly outputSchemas: ReadonlyMap<string, unknown>,
+    listedTools: ReadonlySet<string>,
   ) {
     this.lateWrites = new LateWrites(options);
-    this.serverCheck = new ServerCheck(own, options.timeoutMs, outputSchemas);
+    this.serverCheck = new ServerCheck(own, options.timeoutMs, listedTools);
     setMaxListeners(CALLS_MAX, this.stopping.signal);
   }
 
@@ -225,11 +225,11 @@ export class ProtectedCalls {
     return { ticket, result };
   }
 
-  private async answerTo({ ticket, result }: Outcome, { history, wanted }: ExecutorParts): Promise<Answer> {
+  private async answerTo({ ticket, result }: Outcome, { history }: ExecutorParts): Promise<Answer> {
     const isOvertaken = await history.deliveries.isOvertaken(ticket.key);
     if (result !== null)
       return { reply: result, retryReply: storedReply(result, ticket.id, isOvertaken), isFinal: true, ticket };
-    return { reply: withoutResult(ticket, this.outputSchemas.get(wanted.tool), isOvertaken), isFinal: true, ticket };
+    return { reply: withoutResult(ticket, isOvertaken), isFinal: true, ticket };
   }
 
   private keepOrWithdraw({ call, history: { store, identity }, request: { key } }: ExecutorParts): Promise<void> {

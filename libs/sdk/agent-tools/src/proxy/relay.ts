@@ -59,7 +59,7 @@ class Relay {
     this.own = new OwnRequests(options.upstream, options.refusalCodes);
     this.screen = new Screen(options.rules);
     this.toolCheck = new ToolCheck(this.own, options);
-    this.protectedCalls = new ProtectedCalls(this.own, options, this.toolCheck.outputSchemas);
+    this.protectedCalls = new ProtectedCalls(this.own, options, this.toolCheck.listedTools);
   }
 
   async run(): Promise<'host' | 'server'> {

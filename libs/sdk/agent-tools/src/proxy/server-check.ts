@@ -26,7 +26,7 @@ export class ServerCheck {
   constructor(
     private readonly own: OwnRequests,
     private readonly timeoutMs: number,
-    private readonly listedTools: ReadonlyMap<string, unknown>,
+    private readonly listedTools: ReadonlySet<string>,
   ) {}
 
   /** Notes the pause that the server has asked for after a call of the tool. */

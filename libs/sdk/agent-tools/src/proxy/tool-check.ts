@@ -26,8 +26,7 @@ export interface ToolCheckOptions {
  */
 export class ToolCheck {
   hasPassed = false;
-  /** The output schema of each listed tool, or null if it has none. */
-  readonly outputSchemas = new Map<string, unknown>();
+  readonly listedTools = new Set<string>();
   private running: Promise<string | undefined> | undefined;
 
   constructor(
@@ -62,9 +61,9 @@ export class ToolCheck {
       const reply = await this.own.request('tools/list', paramsLike(origin, { cursor }));
       if (reply.field === 'error') throw listFailure(reply);
       const result = resultOf(reply);
-      for (const { name, annotations, outputSchema } of itemsOf(result['tools']).map(fieldsOf)) {
+      for (const { name, annotations } of itemsOf(result['tools']).map(fieldsOf)) {
         tools.set(String(name), fieldsOf(annotations)['readOnlyHint'] === true);
-        this.outputSchemas.set(String(name), outputSchema ?? null);
+        this.listedTools.add(String(name));
       }
       cursor = result['nextCursor'];
     }

@@ -101,7 +101,7 @@ export function describeCallHistory(protocol: number): void {
     it('reports a finished action as done once, and then runs a repeat', async () => {
       await (await start()).lose();
       const next = await start(disk('new'));
-      expect(await next.call()).toMatchObject({ status: 'settled', result: { isError: false } });
+      expect(await next.call()).toMatchObject({ status: 'settled', result: { isError: true } });
       expect(next.calls).toEqual([]);
       for (let repeat = 0; repeat < 2; repeat++) expect((await next.call()).result).toEqual(DONE);
     });
@@ -173,20 +173,12 @@ export function describeCallHistory(protocol: number): void {
       expect((await proxy.call()).status).toBe('stored');
     });
 
-    it.each([
-      ['done', undefined, { isError: false }],
-      ['done', { type: 'object', properties: { id: {} } }, { isError: false, structuredContent: {} }],
-      ['done', { type: 'object', required: ['id'] }, { isError: true }],
-      ['failed', undefined, { isError: true }],
-    ] as const)(
-      'is answered after settling as %s, for the output schema %j, with %j',
-      async (outcome, schema, result) => {
-        await scene.client.tickets.finish(await interrupt(await start()), { outcome });
-        const next = await start();
-        next.outputSchema = schema;
-        expect(await next.call()).toMatchObject({ status: 'settled', result });
-      },
-    );
+    it.each(['done', 'failed'] as const)('gets no invented result after settling as %s', async (outcome) => {
+      await scene.client.tickets.finish(await interrupt(await start()), { outcome });
+      const { status, result } = await (await start()).call();
+      expect([status, result]).toMatchObject(['settled', { isError: true }]);
+      expect(JSON.stringify(result)).toContain(`has ended as ${outcome}`);
+    });
   });
 
   describe('an identical call after the swarm has forgotten its ticket', () => {

@@ -70,14 +70,13 @@ export class TestProxy {
   readonly host = new Peer();
   readonly server: Peer = new Peer((message) => {
     const page = message.params['cursor']
-      ? { tools: [{ name: 'set', outputSchema: this.outputSchema }] }
+      ? { tools: [{ name: 'set' }] }
       : { tools: [{ name: 'get' }], nextCursor: '2' };
     if (message.method === 'tools/list') this.server.respond(message, page);
     if (message.method === 'tools/call' && this.result !== undefined) this.server.respond(message, this.result);
   });
   /** The result of every tool call. Undefined if the test responds itself. */
   result: string | Fields | undefined = DONE;
-  outputSchema: Fields | undefined;
   readonly log: string[] = [];
   readonly ended: Promise<unknown>;
   private readonly stopping = new AbortController();

@@ -2,8 +2,7 @@ import type { ProtocolFeature } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import type { CallOptions } from '../state/types';
 import type { TicketStore } from '../tickets/ticket-store';
-import type { TicketRequest } from '../tickets/types';
-import type { TicketedResult } from '../tickets/with-ticket';
+import type { TicketedResult, TicketRequest } from '../tickets/types';
 import type { LoopOptions } from './approval-loop';
 import type { CallTolerance } from './tolerance';
 

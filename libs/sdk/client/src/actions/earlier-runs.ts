@@ -7,8 +7,7 @@ import { noEffect } from '../tickets/outcomes';
 import { type RunRecord, StoreAccess, storeFailed } from '../tickets/store-access';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
-import type { TicketEnd } from '../tickets/types';
-import type { TicketedResult } from '../tickets/with-ticket';
+import type { TicketedResult, TicketEnd } from '../tickets/types';
 import type { ActionCall, ActionOptions } from './action-call';
 import { settleAdvice } from './advice';
 import { defaultKey, equalTickets } from './equal-tickets';
@@ -115,8 +114,8 @@ export class EarlierRuns {
     // Another client may be another tenant, unless the user's key says that this is the same action.
     const mayRead = ticket.executor === this.tickets.id || this.call.keyedBy === 'user';
     const record = mayRead ? await this.recordOf(ticket) : undefined;
-    const why = this.isStartedHere(ticket) ? 'this store has none' : 'it ran with another store or key';
-    const stored = resultOfEnded(ticket, record, `the action is done, but its result is not available: ${why}`);
+    const why = this.isStartedHere(ticket) ? 'this store has no result' : 'the action ran with another store or key';
+    const stored = resultOfEnded(ticket, record, why);
     return { ...stored, ticket, repeated: true } as TicketedResult<Result>;
   }
 

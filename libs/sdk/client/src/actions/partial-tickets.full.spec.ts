@@ -6,14 +6,14 @@ import { requireApproval } from '../approvals/require-approval';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { ApprovalScene } from '../testing/approval-scene';
 import { linkOfProtocol } from '../testing/state-link';
-import { type Payment, PAYMENT } from '../testing/ticket-scene';
+import { type Payment, PAYMENT, unavailable } from '../testing/ticket-scene';
 import { fileStore } from '../tickets/file-store';
 import { EffectError } from '../tickets/ticket-store';
 import { withTicket } from '../tickets/with-ticket';
 import { LATEST_MAX } from './listed-tickets';
 
 type Options = RequireApprovalOptions<[Payment]>;
-const ACTION = { kind: 'pay', arguments: PAYMENT };
+const ACTION = { kind: 'pay', arguments: PAYMENT, costMax: 0 };
 const NO_VOTE = { waitMs: 0, onWaiting: (): void => undefined };
 const DEFAULT_KEY = { key: undefined, repeat: false };
 
@@ -49,19 +49,18 @@ function changeClient(role: 'proposer' | 'restricted' = 'restricted'): void {
 
 async function started(key = 'invoice-17'): Promise<Ticket> {
   const { id } = await scene.approve(await swarm.tickets.request({ ...ACTION, key }));
-  return swarm.tickets.start(id, { ...ACTION, store: 'other' });
+  return swarm.tickets.start(id, { kind: 'pay', arguments: PAYMENT, store: 'other' });
 }
 
 describe.each([
   ['has shrunk', () => scene.shrink()],
   ['is hidden', () => changeClient()],
 ])('a retry whose ticket %s', (_, makePartial) => {
-  it('returns the stored result, or without one a warning', async () => {
+  it('returns the stored result, or reports that there is none', async () => {
     const { ticket } = await pay();
     makePartial();
     expect(await pay()).toMatchObject({ result: 'paid', repeated: true, ticket: { id: ticket.id } });
-    const warning = expect.stringContaining('not available') as string;
-    expect(await pay({ store: mkdtempSync('empty') })).toMatchObject({ result: null, repeated: true, warning });
+    expect(await pay({ store: mkdtempSync('empty') })).toMatchObject({ repeated: true, resultUnavailable: true });
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
@@ -74,7 +73,7 @@ describe.each([
     );
     writeFileSync(file, JSON.stringify({ ...(JSON.parse(readFileSync(file, 'utf8')) as object), check: undefined }));
     const run = withTicket(swarm, { kind: 'pay', store: await fileStore(store) }, effect);
-    expect(await run(ticket, PAYMENT)).toMatchObject({ result: null, repeated: true });
+    await expect(run(ticket, PAYMENT)).rejects.toMatchObject({ ...unavailable(), result: undefined });
   });
 
   it('fails if the action has failed, or has other arguments', async () => {
@@ -93,7 +92,7 @@ describe.each([
     expect(known).toMatchObject({ id: ticket.id, state: 'done' });
     const run = withTicket(swarm, { kind: 'pay', store: await fileStore(store) }, effect);
     expect(await run(known, PAYMENT)).toMatchObject({ result: 'paid', repeated: true });
-    expect(await run(known.id, PAYMENT)).toMatchObject({ result: null, repeated: true });
+    await expect(run(known.id, PAYMENT)).rejects.toMatchObject(unavailable('without its key'));
     expect(effect).toHaveBeenCalledTimes(1);
   });
 });

@@ -93,7 +93,7 @@ describe.each([4, 5])('an equal action under another key in protocol %d', (proto
   it('blocks a call while it is unsure, however many tickets have followed', async () => {
     const { id } = await unsure();
     for (let index = 0; index < LATEST_MAX; index++)
-      await scene.payer.tickets.request({ kind: 'pay', key: `k${index}`, arguments: { index } });
+      await scene.payer.tickets.request({ kind: 'pay', key: `k${index}`, arguments: { index }, costMax: 0 });
     for (const args of [PAYMENT, { ...PAYMENT, currency: 'EUR' }])
       await expect(pay({ key: 'second', disk: 'empty', arguments: args })).rejects.toMatchObject({
         code: 'UNSURE',

@@ -9,7 +9,7 @@ import { StoreAccess } from '../tickets/store-access';
 import { StoreUpkeep } from '../tickets/store-upkeep';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
-import type { TicketedResult } from '../tickets/with-ticket';
+import type { TicketedResult } from '../tickets/types';
 import type { ActionCall, ActionOptions, Executor } from './action-call';
 import { ApprovalLoop, type LoopSteps } from './approval-loop';
 import { EarlierRuns, INTERRUPTED, stillRunning } from './earlier-runs';

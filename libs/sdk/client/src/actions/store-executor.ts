@@ -36,7 +36,9 @@ export function storeExecutor<Result>(
       try {
         // The signal does not interrupt the start, because that could leave the ticket started.
         const outcome = await call(ticket, request.arguments, { salt, timeoutMs, waitMs: pauseMs() });
-        return own.returned === undefined ? outcome : { ...outcome, ...own.returned, repeated: false };
+        if (own.returned === undefined) return outcome;
+        const { resultUnavailable: _unavailable, ...reported } = outcome;
+        return { ...reported, ...own.returned, repeated: false };
       } catch (thrown) {
         // An earlier attempt started the ticket, and the time to run it is over. The loop then requests a new one.
         if (hasCode(thrown, 'NO_EFFECT') && !own.hasRun && isResumed) {

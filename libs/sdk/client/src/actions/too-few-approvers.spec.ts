@@ -15,7 +15,7 @@ const idOf = ({ tickets }: SwarmClient): string => tickets.id!;
 const revoke = (client: SwarmClient): unknown => scene.link.operate({ op: 'revoke_client', id: idOf(client) });
 const setPolicy = (terms: Partial<PolicyTerms> = {}): void =>
   scene.policy({ rule: 2, approvers: [{ id: idOf(ann) }, { id: idOf(bob) }], ...terms });
-const ACTION = { kind: 'pay', key: 'k', arguments: {} };
+const ACTION = { kind: 'pay', key: 'k', arguments: {}, costMax: 0 };
 const call = (waitMs = 0): Promise<unknown> =>
   agent.tickets.awaitApproval(ACTION, { waitMs }).catch((thrown: unknown) => thrown);
 

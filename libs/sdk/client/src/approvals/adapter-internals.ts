@@ -3,6 +3,7 @@ import { callerIdOf } from '@concordat/shared-state';
 import { listShared } from '../actions/shared-reads';
 import { hasRun, isUnfinished, isUnstarted, isUnused } from '../actions/ticket-states';
 import { checkOptions, checkSurplus } from '../options/check-options';
+import { requireResult } from '../tickets/ended-ticket';
 import { completed, itemsOr } from '../tickets/lazy-results';
 import { resultJson } from '../tickets/result-json';
 import { withApprovalSwarm } from './approval-swarm';
@@ -14,5 +15,5 @@ export const ADAPTER_INTERNALS = {
   ...{ callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused },
   ...{ listShared, supports },
   ...{ callingPath, checkOptions, checkSurplus, notifyOnce, withApprovalSwarm },
-  ...{ completed, itemsOr, resultJson },
+  ...{ completed, itemsOr, requireResult, resultJson },
 };

@@ -17,13 +17,13 @@ export interface RequireApprovalOptions<Arguments extends unknown[], Result = un
    */
   readonly kind?: string | undefined;
   /**
-   * The idempotency key, such as `invoice-17`. The function runs at most once per key. Default: a digest of the
-   * arguments, so that an identical call returns the stored result.
+   * The idempotency key, such as `invoice-17`. The function runs at most once per key. A call needs `key` or
+   * `repeat`.
    */
   readonly key?: PerCall<Arguments, string> | undefined;
   /**
    * If true, each call is a new action with its own approval, so that "on", "off", "on" ends with "on". It excludes
-   * `key`. False selects the default key without a warning.
+   * `key`. If false, all calls with equal arguments are one action, and later ones return the stored result.
    */
   readonly repeat?: boolean | undefined;
   /** If true, the function may run again for a key that the swarm has forgotten. By default, the store refuses that. */

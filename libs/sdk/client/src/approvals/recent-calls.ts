@@ -7,8 +7,6 @@ const ENTRIES_MAX = 10_000;
 
 const sources = new RecentCache<string>(ENTRIES_MAX);
 const receivers = new RecentCache<WeakRef<object>>(ENTRIES_MAX);
-/** The references are weak, because a closure may hold secrets. */
-const owners = new RecentCache<readonly WeakRef<object>[]>(ENTRIES_MAX);
 const announced = new RecentCache<true>(ENTRIES_MAX);
 
 interface Code {
@@ -21,7 +19,7 @@ const actionOf = (swarmId: string | undefined, { kind, key }: TicketRequest): st
   JSON.stringify([swarmId, kind, key]);
 
 /** Returns the receiver of a call, unless the function cannot read it. */
-export const instanceOf = ({ source, receiver }: Code): object | undefined =>
+const instanceOf = ({ source, receiver }: Code): object | undefined =>
   Object(receiver) === receiver && /\bthis\b/.test(source) ? (receiver as object) : undefined;
 
 /**
@@ -51,32 +49,6 @@ export function checkSameCallee<Arguments extends unknown[]>(
       `another instance has made the same call of ${kind}, and they cannot share a ticket: name the instance in the option \`resource\` or \`key\``,
     );
   receivers.set(action, first);
-}
-
-/** What runs an action: a function and its instance, if it has one, or a framework's tool. */
-export type Owner = readonly object[];
-
-/** Records the owner that runs an action. */
-export function rememberOwner(swarmId: string | undefined, request: TicketRequest, owner: Owner): void {
-  owners.set(
-    actionOf(swarmId, request),
-    owner.map((each) => new WeakRef(each)),
-  );
-}
-
-/**
- * Warns once per kind if a stored result goes to another owner than the one that ran the action, or first received its
- * result, in this process. That is right for a retry, and wrong for another tenant; only the caller can know which.
- */
-export function notifyOfOtherOwner(swarmId: string | undefined, request: TicketRequest, owner: Owner): void {
-  const first = owners.get(actionOf(swarmId, request));
-  if (first === undefined) rememberOwner(swarmId, request, owner);
-  else if (first.some((each, at) => each.deref() !== owner[at]))
-    notifyOnce(
-      swarmId,
-      `a call of ${request.kind} returns the stored result of another function object or instance, because both have ` +
-        'the same key. If they act for different tenants, name the tenant in the option `key`',
-    );
 }
 
 /** Prints a message unless it was printed recently. A program that polls or resumes would repeat it. */

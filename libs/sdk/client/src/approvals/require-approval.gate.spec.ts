@@ -37,12 +37,10 @@ const base = () => ({
 const pay = (options: RequireApprovalOptions<[Payment]> = {}) => requireApproval(effect, { ...base(), ...options });
 
 describe('a function wrapped by requireApproval', () => {
-  it('runs only once for identical calls, whether concurrent or sequential, and prints a notice when its stored result is reused', async () => {
-    const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  it('runs only once for identical calls, whether concurrent or sequential', async () => {
     expect(await Promise.all([pay()(PAYMENT), pay()(PAYMENT)])).toEqual(['paid', 'paid']);
     expect(await pay().run({ amount: 90, invoice: 17 })).toMatchObject({ result: 'paid', repeated: true });
     expect(effect).toHaveBeenCalledTimes(1);
-    expect(printed.mock.calls).toEqual([[expect.stringContaining('returns the stored result')]]);
     await pay().with({ key: 'second', kind: undefined })(PAYMENT);
     expect(effect).toHaveBeenCalledTimes(2);
   });
@@ -90,22 +88,43 @@ describe('a function wrapped by requireApproval', () => {
     expect(await second.pay.with({ resource: 'second' }).call(second, 'EUR')).toBe('second EUR');
   });
 
-  it('warns a repeated call that the stored result is inexact if the function originally returned a BigInt', async () => {
-    const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
-    effect.mockReturnValue(1n);
-    await pay({ key: 'invoice-17' })(PAYMENT);
-    warned.mockClear();
-    await pay({ key: 'invoice-17' })(PAYMENT);
-    expect(warned.mock.calls).toEqual([[expect.stringContaining('BigInt'), 'ConcordatWarning']]);
+  class Receipt {
+    readonly cents = 90;
+    get euros(): number {
+      return this.cents / 100;
+    }
+  }
+
+  it.each<[string, unknown, unknown]>([
+    ['BigInt', 1n, '1'],
+    ['Receipt', [new Receipt()], [{ cents: 90 }]],
+  ])('throws for a repeat whose stored result lacks a %s', async (type, value, stored) => {
+    jest.spyOn(process, 'emitWarning').mockReturnValue();
+    effect.mockReturnValue(value);
+    expect(await pay()(PAYMENT)).toBe(value);
+    const message: unknown = expect.stringContaining(type);
+    await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'RESULT_UNAVAILABLE', message, result: stored });
   });
 
-  it('warns once if it has neither `key` nor `repeat`', async () => {
-    const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    await pay({ repeat: true })(PAYMENT);
-    await pay({ repeat: true }).with({ key: 'own' })(PAYMENT);
-    expect(printed).not.toHaveBeenCalled();
-    for (const invoice of [1, 2]) await pay({ repeat: undefined })({ ...PAYMENT, invoice });
-    expect(printed.mock.calls).toEqual([[expect.stringContaining('`repeat: true`')]]);
+  it.each([null, 0, false, ''])('returns the stored result %p to a repeat', async (value) => {
+    effect.mockReturnValue(value);
+    expect([await pay()(PAYMENT), await pay()(PAYMENT)]).toEqual([value, value]);
+  });
+
+  it('throws for a repeat whose store lacks the result, which `run` reports', async () => {
+    await pay()(PAYMENT);
+    const replica = pay({ store: join(folder, 'replica') });
+    await expect(replica(PAYMENT)).rejects.toMatchObject({ code: 'RESULT_UNAVAILABLE', ticket: { state: 'done' } });
+    expect(await replica.run(PAYMENT)).toMatchObject({ repeated: true, resultUnavailable: true });
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
+  it('requests no ticket until it has `key` or `repeat`', async () => {
+    const undecided = pay({ repeat: undefined });
+    for (const call of [undecided, undecided.run, undecided.request])
+      await expect(call(PAYMENT)).rejects.toThrow('pay needs the option `key` or `repeat`');
+    expect((await scene.agent.tickets.list()).tickets).toEqual([]);
+    expect(await undecided.with({ key: 'own' })(PAYMENT)).toBe('paid');
   });
 
   it('refuses the index and the array of an array method, unless the function declares them', async () => {

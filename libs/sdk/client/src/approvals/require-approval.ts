@@ -5,24 +5,25 @@ import { insideTicket } from '../actions/earlier-runs';
 import { approveAction, runAction } from '../actions/run-action';
 import { storeExecutor } from '../actions/store-executor';
 import { underAny } from '../swarm/waiting';
+import { requireResult } from '../tickets/ended-ticket';
 import { fileStore } from '../tickets/file-store';
 import { completed } from '../tickets/lazy-results';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { TicketStore } from '../tickets/ticket-store';
-import type { TicketedResult } from '../tickets/with-ticket';
+import type { TicketedResult } from '../tickets/types';
 import { ADAPTER_INTERNALS } from './adapter-internals';
 import { checkApprovalOptions, type RequireApprovalOptions } from './approval-options';
-import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
+import { type ApprovalSwarm, withApprovalSwarm } from './approval-swarm';
 import { MOVE_STATE, writableStore } from './default-files';
 import { describeCall } from './describe-call';
 import { callingFile, functionCaller, isMinified } from './function-identity';
-import { checkSameCallee, instanceOf, notifyOfOtherOwner, notifyOnce, rememberOwner } from './recent-calls';
+import { checkSameCallee, notifyOnce } from './recent-calls';
 
 /** The function that {@link requireApproval} returns. */
 export interface ProtectedFunction<Arguments extends unknown[], Result> {
   /** Waits for approval, runs the function at most once, and resolves with its result. */
   (...args: Arguments): Promise<Result>;
-  /** Does the same, and also returns the ticket and whether the result is a stored one. */
+  /** Does the same, and returns the ticket too. It reports a result that is unavailable, and does not throw for it. */
   readonly run: (...args: Arguments) => Promise<TicketedResult<Result>>;
   /** Waits for approval and resolves with the ticket, but does not run the function. */
   readonly request: (...args: Arguments) => Promise<Ticket>;
@@ -32,12 +33,9 @@ export interface ProtectedFunction<Arguments extends unknown[], Result> {
 
 /** The option with which an adapter replaces the wrapper's own choice of what identifies a call. */
 const IDENTITY = Symbol.for('concordat.identity');
-/** The option with which an adapter names its tool, which it wraps in a new function for each call. */
-const TOOL = Symbol.for('concordat.tool');
 
 type Options<Arguments extends unknown[], Result> = RequireApprovalOptions<Arguments, Result> & {
   readonly [IDENTITY]?: Partial<Omit<ActionCall, 'request'>>;
-  readonly [TOOL]?: object;
 };
 
 /** One call that is ready for the approval loop. */
@@ -75,22 +73,17 @@ function loopOptions(
   };
 }
 
-function notifyOfRepeat(kind: string, isDefaultKey: boolean, { ticket, warning }: TicketedResult<unknown>): void {
-  if (warning) process.emitWarning(`ticket ${ticket.id}: ${warning}`, 'ConcordatWarning');
-  if (isDefaultKey)
-    notify(
-      `${kind} has already run with these arguments (ticket ${ticket.id}), so this call returns the stored result: ` +
-        'to run it again, set the option `repeat: true`, or pass a new value as the option `key`',
-    );
-}
+const noChoice = (kind: string): TypeError =>
+  new TypeError(
+    `${kind} needs the option \`key\` or \`repeat\`: set \`key\` to name the action, \`repeat: true\` to run each call, ` +
+      'or `repeat: false` to run only the first of all calls with equal arguments',
+  );
 
-const noKeyWarning = (kind: string): string =>
-  `calls of ${kind} with equal arguments are one action, and only the first one runs: set the option \`key\` to name ` +
-  'the action, `repeat: true` to run each call, or `repeat: false` to keep this default';
-
-const minifiedWarning = (kind: string): string =>
-  `the kind ${kind} is a function's name in a minified bundle. The next build may change it, and could then repeat ` +
-  'actions that have already run: set the option `kind`';
+const minifiedKind = (kind: string): TypeError =>
+  new TypeError(
+    `the kind ${kind} is a function's name in a minified bundle. The next build may change it, and could then repeat ` +
+      `actions that have already run: set the option \`kind\`. With { kind: '${kind}' }, earlier tickets still count`,
+  );
 
 function protect<Arguments extends unknown[], Result>(
   fn: (...args: Arguments) => Result | PromiseLike<Result>,
@@ -107,13 +100,14 @@ function protect<Arguments extends unknown[], Result>(
     args: Arguments,
     work: (prepared: PreparedCall<Arguments>) => Promise<T>,
   ): Promise<T> {
+    // `with` may still add these options to a function that lacks them.
+    if (options.key === undefined && options.repeat === undefined) throw noChoice(kind);
+    if (caller !== undefined && isMinified()) throw minifiedKind(kind);
     const { call: described, copy } = describeCall(kind, fn, options, args);
     const call = { ...described, caller, ...options[IDENTITY] };
     return withApprovalSwarm(options, (swarm) => {
       const { tickets } = swarm;
       checkSameCallee(tickets.swarmId, call.request, options, { source, receiver });
-      if (options.key === undefined && options.repeat === undefined) notifyOnce(tickets.swarmId, noKeyWarning(kind));
-      if (caller !== undefined && isMinified()) notifyOnce(tickets.swarmId, minifiedWarning(kind));
       const openStore = (): Promise<TicketStore> => storeOf(options.store ?? tickets.loopParts.store, swarm);
       return underAny([options.signal, swarm.gone], (signal) =>
         work({ tickets, call, copy, openStore, waiting: { ...loopOptions(swarm, options), signal } }),
@@ -123,23 +117,14 @@ function protect<Arguments extends unknown[], Result>(
 
   const run = (receiver: unknown, args: Arguments): Promise<TicketedResult<Result>> =>
     prepare(receiver, args, async ({ tickets, call, copy, openStore, waiting }) => {
-      const owner = [options[TOOL] ?? fn, instanceOf({ source, receiver })].filter((each) => each !== undefined);
-      const effect = (ticket: Ticket): Promise<Result> => {
-        rememberOwner(tickets.swarmId, call.request, owner);
-        return insideTicket(ticket, async () => completed(await fn.apply(receiver, copy())));
-      };
+      const effect = (ticket: Ticket): Promise<Result> =>
+        insideTicket(ticket, async () => completed(await fn.apply(receiver, copy())));
       const executor = storeExecutor(tickets, call.request, await openStore(), effect, options);
-      const outcome = await runAction(tickets, call, executor, waiting);
-      // An adapter's default key names the conversation, so another tenant does not share it.
-      if (outcome.repeated && (options[TOOL] === undefined || call.keyedBy === 'user'))
-        notifyOfOtherOwner(tickets.swarmId, call.request, owner);
-      return outcome;
+      return runAction(tickets, call, executor, waiting);
     });
 
   async function protectedFunction(this: unknown, ...args: Arguments): Promise<Result> {
-    const outcome = await run(this, args);
-    if (outcome.repeated) notifyOfRepeat(kind, options.key === undefined, outcome);
-    return outcome.result;
+    return requireResult(await run(this, args)).result;
   }
 
   return Object.assign(Object.defineProperty(protectedFunction, 'name', { value: fn.name }), {
@@ -165,7 +150,8 @@ function protect<Arguments extends unknown[], Result>(
  * Wraps a function so that each call waits for approval, and then runs at most once with the approved arguments. The
  * arguments must be plain JSON, or instances of classes that have only fields. After a restart, the same call finds the same ticket.
  *
- * A call rejects with a `StateError`. The usual codes are `REJECTED`, `STILL_WAITING` after `waitMs`, and `UNSURE` if
+ * A call needs the option `key` or `repeat`. It rejects with a `StateError`, such as `RESULT_UNAVAILABLE` for an action
+ * that is done but whose result is not in the store. The usual codes are `REJECTED`, `STILL_WAITING` after `waitMs`, and `UNSURE` if
  * the function threw an error or its process crashed. To report a known outcome, the function throws an `EffectError`.
  *
  * @throws A TypeError or RangeError for invalid options.

@@ -2,7 +2,8 @@
 import { CertificateError } from '../json/json-fields';
 import { serializeValue, type SerializedValue } from '../json/json-value';
 import { serializeVotes, type SerializedVote, type AttributedVote } from '../ballots/open-ballot';
-import { withTicket, type WithTicketOptions, type TicketedCall, type TicketedResult } from '../tickets/with-ticket';
+import { withTicket, type WithTicketOptions, type TicketedCall } from '../tickets/with-ticket';
+import type { TicketedResult } from '../tickets/types';
 import { storedGrant } from '../tickets/store-access';
 import type { StoredGrant, StoredOutcome } from '../tickets/ticket-store';
 import { parseResponse } from '../json/value-texts';

@@ -102,12 +102,9 @@ describe('the adapter for the AI SDK, with a model that reuses call ids', () => 
     expect(execute).toHaveBeenCalledTimes(4);
   });
 
-  it("reports an action without a stored result as done, without the tool's `toModelOutput`", async () => {
+  it('throws that an action is done if the store lacks its result', async () => {
     scene.policy({ rule: 0 });
-    const input = {};
-    await protect().execute(input, callBy('ann'));
-    const replica = protect('second');
-    const output = await replica.execute(input, callBy('ann'));
-    expect((await replica.toModelOutput({ input, output })).value).toMatch(/already run.*is done/);
+    await protect().execute({}, callBy('ann'));
+    await expect(protect('second').execute({}, callBy('ann'))).rejects.toMatchObject({ code: 'RESULT_UNAVAILABLE' });
   });
 });

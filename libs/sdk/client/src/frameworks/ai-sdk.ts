@@ -9,7 +9,6 @@ import {
   asText,
   GATE,
   gateOf,
-  lacksResult,
   storedNote,
   type ToolApprovalOptions,
   ToolGate,
@@ -120,8 +119,7 @@ export function requireApproval<Tool extends object>(
     async toModelOutput(result) {
       const { input, output: value = null } = result;
       const repeat = repeats.get(input);
-      // The tool's own conversion expects a result of the tool's type.
-      const output = (repeat && lacksResult(repeat) ? undefined : await original.toModelOutput?.(result)) ?? {
+      const output = (await original.toModelOutput?.(result)) ?? {
         type: typeof value === 'string' ? 'text' : 'json',
         value,
       };

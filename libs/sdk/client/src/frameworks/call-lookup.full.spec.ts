@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { ApprovalScene } from '../testing/approval-scene';
 import { linkOfProtocol } from '../testing/state-link';
-import { PAYMENT } from '../testing/ticket-scene';
+import { PAYMENT, unavailable } from '../testing/ticket-scene';
 import { findGenerated } from './generated-values';
 import type { ToolCall } from './tool-call';
 import { type ToolApprovalOptions, ToolGate } from './tool-gate';
@@ -79,14 +79,14 @@ describe('the ticket of a tool call', () => {
     expect(await gateWith().run(callIn('b'), effect)).toMatchObject({ result: PAYMENT, repeated: true });
     store = mkdtempSync(join(store, 'empty-'));
     await expect(gateWith({}, 'Pays now.').run(callIn('b'), effect)).rejects.toMatchObject(REUSED);
-    expect(await gateWith({ kind: 'pay' }).run(callIn('b'), effect)).toMatchObject({ repeated: true });
+    await expect(gateWith({ kind: 'pay' }).run(callIn('b'), effect)).rejects.toMatchObject(unavailable());
     expect(await gateWith().run(callIn('c'), effect)).toMatchObject({ repeated: false });
   });
 
   it('does not repeat a call with a random default after its ticket has shrunk', async () => {
     for (const key of [undefined, 'key']) await gateWith({ key }).run(await callWith(withReference), effect);
     scene.shrink();
-    expect(await gateWith().run(await callWith(withReference), effect)).toMatchObject({ repeated: true });
+    await expect(gateWith().run(await callWith(withReference), effect)).rejects.toMatchObject(unavailable());
     await expect(gateWith({ key: 'key' }).run(await callWith(withReference), effect)).rejects.toThrow('which is done');
   });
 
@@ -191,7 +191,7 @@ describe('the ticket of a tool call', () => {
   });
 
   it.each([
-    [undefined, 1],
+    [false, 1],
     [true, 2],
   ])('with `repeat: %s`, runs two equal calls without an id %d times', async (repeat, runs) => {
     for (const input of [PAYMENT, PAYMENT]) await gateWith({ repeat }).run({ id: undefined, input }, effect);

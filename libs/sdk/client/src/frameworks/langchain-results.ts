@@ -41,10 +41,10 @@ function reviveMessage(_: string, value: unknown): unknown {
  * because LangGraph discarded the first one. Any other call must not update the graph's state a second time.
  */
 export async function fromStored(
-  outcome: TicketedResult<StoredOutput | null>,
+  outcome: TicketedResult<StoredOutput>,
   callId: string | undefined,
 ): Promise<StoredOutput> {
-  const { content, command, ...rest } = outcome.result ?? {};
+  const { content, command, ...rest } = outcome.result;
   if (command !== undefined && command.callId === callId) {
     const { Command } = await loadLangGraph();
     return { content: new Command(JSON.parse(command.json, reviveMessage) as object), command };

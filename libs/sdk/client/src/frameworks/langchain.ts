@@ -93,8 +93,8 @@ async function runCall(
     const outcome = await gate.run(call, effect, config?.signal, select);
     if (!outcome.repeated) return output;
     // Without a tool call id, the result goes to a program, which expects the tool's own result type.
-    const stored = outcome.result as StoredOutput | null;
-    return reply(tool, toolCallId, toolCallId || stored?.command ? await fromStored(outcome, call.id) : (stored ?? {}));
+    const stored = outcome.result;
+    return reply(tool, toolCallId, toolCallId || stored.command ? await fromStored(outcome, call.id) : stored);
   } catch (thrown) {
     // Some agents end the run if a tool throws. That is right for the tool's own exception, but not for a rejection.
     if (!(thrown instanceof StateError) || !toolCallId || (thrown.code === 'UNSURE' && thrown.cause !== undefined))
@@ -146,6 +146,7 @@ async function runOrJoin(
 async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArguments): Promise<unknown> {
   const [input, , { configurable = {}, toolCall } = {}] = args;
   checkNode(args[2]);
+  gate.checkIdentified(toolCall?.id);
   const node = configurable.__pregel_scratchpad;
   const siblings = (node && siblingsByNode.get(node)) ?? new SiblingCalls<WaitingCall>();
   if (node) siblingsByNode.set(node, siblings);

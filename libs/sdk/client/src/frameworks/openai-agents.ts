@@ -10,7 +10,6 @@ import {
   asText,
   GATE,
   gateOf,
-  lacksResult,
   storedNote,
   type ToolApprovalOptions,
   ToolGate,
@@ -128,8 +127,8 @@ async function runCall(
     const origin = isNew ? inRun.begin(gate.identity?.digest) : inRun.origin(isApproved && gate.pauses);
     const outcome = await gate.run({ ...call, ...origin }, effect, details?.signal);
     inRun.end();
-    // A note would violate an output schema, but so would a missing result.
-    const hasNote = tool.outputSchema ? lacksResult(outcome) : outcome.repeated;
+    // A note would violate an output schema.
+    const hasNote = outcome.repeated && !tool.outputSchema;
     return hasNote ? withNote(outcome.result, storedNote(outcome)) : outcome.result;
   } catch (thrown) {
     if (!(thrown instanceof StateError)) throw thrown;

@@ -43,6 +43,13 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
     expect(write.mock.calls).toEqual([[expect.stringContaining('returns the stored result')]]);
   });
 
+  it('runs a call without a tool call id only with `key` or `repeat`', async () => {
+    const call = { ...CALL, id: undefined };
+    await expect(gateWith().run(call, effect)).rejects.toThrow('needs the option `key` or `repeat`');
+    await gateWith({ repeat: false, onWaiting: scene.approve }).run(call, effect);
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
   it('fails a call with OVER_BUDGET, and requests no new ticket, if the spending budget ran out while the call awaited approval', async () => {
     const gate = gateWith({ cost: 600 });
     const id = await gate.waitingTicket(CALL);

@@ -27,7 +27,10 @@ export interface ToolApprovalOptions<Input, Output = unknown> extends Omit<
    * By default, each call of the model is its own action, and needs its own approval.
    */
   readonly key?: string | ((input: Input) => string) | undefined;
-  /** If true, a call without a tool call id is a new action too. A resumed call never is. It excludes `key`. */
+  /**
+   * A call without a tool call id needs `key` or `repeat`. If true, each such call is a new action, unless it resumes.
+   * If false, those with equal inputs are one action. True excludes `key`.
+   */
   readonly repeat?: boolean | undefined;
   /**
    * Names a call's conversation, in place of the adapter's rules. Calls are then one action if they have the same
@@ -52,24 +55,16 @@ export const gateOf = (tool: object | undefined): ToolGate | undefined =>
   (tool as { readonly [GATE]?: ToolGate } | undefined)?.[GATE];
 
 /** Returns the text that tells the model that a result is a stored one. */
-export const storedNote = ({ ticket, warning }: TicketedResult<unknown>): string =>
-  `This action has already run (ticket ${ticket.id}) and was not repeated${warning ? ` (${warning})` : ''}. Its stored result:`;
+export const storedNote = ({ ticket }: TicketedResult<unknown>): string =>
+  `This action has already run (ticket ${ticket.id}) and was not repeated. Its stored result:`;
 
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value ?? null));
-
-/** Returns true if the action is done, but the store has no result, for example because another replica ran it. */
-export const lacksResult = ({ repeated, result, warning }: TicketedResult<unknown>): boolean =>
-  repeated && result === null && warning !== undefined;
 
 const hasCode = (thrown: unknown, code: StateError['code']): boolean =>
   thrown instanceof StateError && thrown.code === code;
 
 const isRefusal = (thrown: unknown): thrown is StateError =>
   thrown instanceof StateError && thrown.code !== 'STILL_WAITING' && thrown.code !== 'UNKNOWN_OUTCOME';
-
-const noIdWarning = (kind: string): string =>
-  `calls of ${kind} without a tool call id are one action if their inputs are equal: set the option \`key\` to name ` +
-  'the action, `repeat: true` to run each call, or `repeat: false` to keep this default';
 
 type Waiting = WaitForVotesOptions & Pick<RequireApprovalOptions<[]>, 'onWaiting'>;
 
@@ -82,7 +77,7 @@ export class ToolGate implements ProtectedTool {
 
   /** `entry` is the adapter's function that the program called. */
   constructor(
-    private readonly tool: object,
+    tool: object,
     name: string,
     options: ToolApprovalOptions<never, never> = {},
     entry?: (...args: never[]) => unknown,
@@ -98,6 +93,16 @@ export class ToolGate implements ProtectedTool {
     // Report invalid options now, and not at the model's first call.
     requireApproval<[unknown], undefined>(() => undefined, this.options);
     this.identity = options.kind === undefined && entry ? toolIdentity(tool, entry, options.purpose) : undefined;
+  }
+
+  /** Throws a TypeError if neither a tool call id nor the options say whether equal calls are one action. */
+  checkIdentified(toolCallId: string | undefined): void {
+    const { kind, key, repeat } = this.options;
+    if (!toolCallId && key === undefined && repeat === undefined)
+      throw new TypeError(
+        `a call of ${kind} without a tool call id needs the option \`key\` or \`repeat\`: set \`key\` to name the action, ` +
+          '`repeat: true` to run each call, or `repeat: false` to run only the first of all calls with equal inputs',
+      );
   }
 
   /** Requests the call's ticket, and returns its id if the run should pause. A refusal is left for `run` to report. */
@@ -147,11 +152,11 @@ export class ToolGate implements ProtectedTool {
     const outcome = await this.withAction(call, signal, (action) =>
       this.protect(action, effect, { signal }).with({ storedResult }).run(action.input),
     );
+    internals.requireResult(outcome);
     // Not every result can carry a note: a program or an output schema may require the tool's own type.
     if (outcome.repeated)
       process.stderr.write(
-        `concordat: ${this.options.kind} has already run (ticket ${outcome.ticket.id}), ` +
-          `${lacksResult(outcome) ? 'but its result is not available' : 'so this call returns the stored result'}\n`,
+        `concordat: ${this.options.kind} has already run (ticket ${outcome.ticket.id}), so this call returns the stored result\n`,
       );
     return outcome;
   }
@@ -161,12 +166,11 @@ export class ToolGate implements ProtectedTool {
     signal: AbortSignal | undefined,
     use: (lookup: CallLookup) => Promise<T>,
   ): Promise<T> {
-    const { kind, key, repeat, timeoutMs } = this.options;
-    return internals.withApprovalSwarm(this.options, ({ tickets }) => {
-      if (!call.id && key === undefined && repeat === undefined)
-        internals.notifyOnce(tickets.swarmId, noIdWarning(kind));
-      return use(new CallLookup(tickets, this, call, { timeoutMs, signal: anyOf(signal, this.options.signal) }));
-    });
+    const { timeoutMs } = this.options;
+    this.checkIdentified(call.id);
+    return internals.withApprovalSwarm(this.options, ({ tickets }) =>
+      use(new CallLookup(tickets, this, call, { timeoutMs, signal: anyOf(signal, this.options.signal) })),
+    );
   }
 
   private withAction<T>(
@@ -209,7 +213,6 @@ export class ToolGate implements ProtectedTool {
       ...this.options,
       ...{ key, repeat: keyedBy === 'call', waitMs, onWaiting, signal: anyOf(signal, this.options.signal) },
       [Symbol.for('concordat.identity')]: { keyedBy, caller, tolerance },
-      [Symbol.for('concordat.tool')]: this.tool,
     });
   }
 }

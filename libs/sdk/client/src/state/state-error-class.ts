@@ -20,6 +20,7 @@ export type StateErrorCode =
   | 'REJECTED'
   | 'NO_EFFECT'
   | 'FAILED'
+  | 'RESULT_UNAVAILABLE'
   | 'UNSURE'
   | 'UNREPORTED'
   | 'STILL_RUNNING'
@@ -62,8 +63,8 @@ export class StateError extends SwarmError {
   /** After `APPROVALS_PENDING`: the id of the pending change, its approvals, and the operators that are missing. */
   readonly progress: ChangeProgress | undefined;
   /**
-   * Set for the code `UNREPORTED`: the return value of the approved function, or its stored form. The
-   * property is not enumerable, so that loggers omit it.
+   * After `UNREPORTED` or `RESULT_UNAVAILABLE`: the return value of the approved function, or its stored form, if any.
+   * The property is not enumerable, so that loggers omit it.
    */
   declare readonly result: unknown;
   /** After `APP_ERROR`: the `code` of the thrown value. Only version 2 of the sandbox sets this and the next three. */

@@ -13,6 +13,13 @@ export interface Payment {
 
 export const PAYMENT: Payment = { invoice: 17, amount: 90 };
 
+/** Matches the error of a repeated call whose action is done, and whose message gives the reason `why`. */
+export const unavailable = (why = ''): object => ({
+  code: 'RESULT_UNAVAILABLE',
+  message: expect.stringContaining(why) as unknown,
+  ticket: { state: 'done' },
+});
+
 const CURRENT = new EpochHistory('a', PROTOCOL_VERSION);
 
 /** A swarm with an agent and an executor (`payer`). Tickets need no votes, and are granted if the budget allows. */

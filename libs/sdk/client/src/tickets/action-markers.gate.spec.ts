@@ -5,7 +5,7 @@ import { DAY_MS } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import { deferred, ReadCommitted, timed } from '../testing/locking-table';
 import { StateLink } from '../testing/state-link';
-import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { MemoryTable, PAYMENT, TicketScene, unavailable } from '../testing/ticket-scene';
 import { ActionMarkers } from './action-markers';
 import { fileStore } from './file-store';
 import { heartbeatStore } from './heartbeat-store';
@@ -93,7 +93,7 @@ describe.each(STORES)('a new ticket for a key that the swarm has forgotten, in %
 
   it.each([
     ['the caller sets `reuse`', {}, true],
-    ['the policy remembers no keys', { remember_ms: 0 }, false],
+    ['the policy has a short `keep_ms`', { keep_ms: DAY_MS }, false],
   ])('runs if %s', async (_why, terms, reuse) => {
     scene.policy(terms);
     for (const amount of [1, 2, 2]) {
@@ -132,9 +132,9 @@ describe('the marker of a key', () => {
 
   it('keeps a settlement that a call has seen', async () => {
     await settled('done');
-    await pay();
+    await expect(pay()).rejects.toMatchObject(unavailable());
     scene.shrink();
-    expect(await pay()).toMatchObject({ result: null, repeated: true, ticket: { state: 'done' } });
+    await expect(pay()).rejects.toMatchObject(unavailable());
   });
 
   it('is written by a repeated call for a record of version 0.4.0', async () => {

@@ -1,7 +1,7 @@
-import type { Ticket } from '@concordat/shared-state';
 import { StateError } from '../state/state-error';
 import type { EarlierRun } from './action-markers';
 import { resultOfEnded } from './ended-ticket';
+import type { TicketedResult } from './types';
 
 const TO_RUN_AGAIN = 'choose a new ticket key, or set the option `reuse`';
 
@@ -16,10 +16,7 @@ export function checkSameRun({ ticket, isSame }: EarlierRun): void {
 }
 
 /** Returns the result of the run that a marker names, or throws its error. */
-export function resultOfEarlier(
-  earlier: EarlierRun,
-  mayRead: boolean,
-): { readonly result: unknown; readonly ticket: Ticket; readonly repeated: true; readonly warning?: string } {
+export function resultOfEarlier(earlier: EarlierRun, mayRead: boolean): TicketedResult<unknown> {
   const { ticket, record } = earlier;
   const { id, state } = ticket;
   checkSameRun(earlier);
@@ -33,6 +30,6 @@ export function resultOfEarlier(
       `the store began this action under ticket ${id}, and its outcome is not known, so it is not retried. Check what happened. If it had no effect, ${TO_RUN_AGAIN}`,
       { ticket },
     );
-  const missing = `the action is done (ticket ${id}), but its result is no longer available. To run it again, ${TO_RUN_AGAIN}`;
+  const missing = `the store no longer has it. To run the action again, ${TO_RUN_AGAIN}`;
   return { ...resultOfEnded(ticket, mayRead ? record : undefined, missing), ticket, repeated: true };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
-import { PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { PAYMENT, TicketScene, unavailable } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
 import { type EffectContext, withTicket } from './with-ticket';
 import { done } from './outcomes';
@@ -58,7 +58,7 @@ describe('the return value of an approved action run by withTicket', () => {
       const first = await pay(() => value);
       expect(first.result).toBe(value);
       expect(first).toMatchObject({ warning, ticket: { state: 'done', reason: warning } });
-      expect(await pay()).toMatchObject({ result: { id: 'tr_1', fee: stored }, repeated: true, warning });
+      await expect(pay()).rejects.toMatchObject({ ...unavailable(warning), result: { id: 'tr_1', fee: stored } });
       expect(emitWarning).toHaveBeenCalledTimes(1);
     },
   );
@@ -78,12 +78,12 @@ describe('the return value of an approved action run by withTicket', () => {
   it.each<[string, () => unknown]>([
     ['it has more than 16777216 bytes', () => 'x'.repeat(16 * MIB - 1)],
     ['it cannot be written as JSON', () => unreadable],
-  ])('is not stored, and every caller gets a warning, if %s', async (why, make) => {
+  ])('is not stored, so the first caller gets a warning and a repeat fails, if %s', async (why, make) => {
     const value = make();
     const warning = `the result was not stored: ${why}`;
     const first = await pay(() => value);
     expect([first.result === value, first.warning]).toEqual([true, warning]);
-    expect(await pay()).toMatchObject({ result: null, repeated: true, warning, ticket: { result: null } });
+    await expect(pay()).rejects.toMatchObject({ ...unavailable(warning), ticket: { result: null } });
   });
 
   it.each<[string, ('open' | 'appendFile')[]]>([
@@ -98,7 +98,7 @@ describe('the return value of an approved action run by withTicket', () => {
       };
       const warning = 'the result was not stored: the store failed with ENOSPC';
       expect(await pay(fill)).toMatchObject({ result: 'paid', warning, ticket: { state: 'done', reason: warning } });
-      expect(await pay()).toMatchObject({ result: null, repeated: true, warning });
+      await expect(pay()).rejects.toMatchObject(unavailable(warning));
     },
   );
 

@@ -12,6 +12,8 @@ const RESULT_BYTES_MAX = 16 * 1024 * 1024;
  * text.
  */
 export const NOT_STORED = 'the result was not stored';
+/** The start of the reason if the stored result is not the effect's result. The Python client uses the same text. */
+export const ALTERED = 'the stored result';
 /**
  * The maximum length of a ticket's reason, in UTF-16 code units. One code unit needs at most 3 bytes in UTF-8, so the
  * reason stays within the limit of 512 bytes.
@@ -48,8 +50,8 @@ function serialized(value: unknown): StoredResult {
   if (Buffer.byteLength(result) > RESULT_BYTES_MAX)
     return { remark: `${NOT_STORED}: it has more than ${RESULT_BYTES_MAX} bytes` };
   const remark = [
-    omitted.size > 0 && `the stored result omits objects that may hold credentials: ${[...omitted].join(', ')}`,
-    changed.size > 0 && `the stored result differs in values that JSON lacks: ${[...changed].join(', ')}`,
+    omitted.size > 0 && `${ALTERED} omits objects that may hold credentials: ${[...omitted].join(', ')}`,
+    changed.size > 0 && `${ALTERED} differs in values that JSON lacks: ${[...changed].join(', ')}`,
   ];
   return { result, remark: remark.filter(Boolean).join('; ') };
 }

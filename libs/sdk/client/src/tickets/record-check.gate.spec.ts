@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
 import { requireApproval } from '../approvals/require-approval';
-import { MemoryTable, type Payment, PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { MemoryTable, type Payment, PAYMENT, TicketScene, unavailable } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
 import { withCheck } from './record-check';
 import { storedGrant } from './store-access';
@@ -57,8 +57,8 @@ describe('a stored record', () => {
   it.each(DAMAGES)('is not returned after the report if it %s', async (_, damage) => {
     const { ticket } = await wrapped();
     edit(ticket, damage);
-    const expected = { result: null, repeated: true, warning: expect.stringContaining('is damaged') as unknown };
-    expect([await wrapped(), await execute(ticket)]).toMatchObject([expected, expected]);
+    expect(await wrapped()).toMatchObject({ result: null, resultUnavailable: true });
+    await expect(execute(ticket)).rejects.toMatchObject({ ...unavailable('is damaged'), result: undefined });
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
@@ -93,7 +93,10 @@ describe('a stored record', () => {
     const { ticket } = await execute(await scene.ask(), transactionStore(table));
     const key = `ticket-${nameOf(ticket)}`;
     table.rows.set(key, damage(table.rows.get(key) ?? ''));
-    expect(await execute(ticket, transactionStore(table))).toMatchObject({ result: null, repeated: true });
+    await expect(execute(ticket, transactionStore(table))).rejects.toMatchObject({
+      ...unavailable(),
+      result: undefined,
+    });
     expect(effect).toHaveBeenCalledTimes(1);
   });
 

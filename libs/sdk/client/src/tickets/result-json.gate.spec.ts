@@ -62,9 +62,10 @@ describe('the stored form of a result', () => {
     ['a status that is not of HTTP', { status: 1, headers }],
     ['the headers of a table', { status: 200, headers: ['date', 'cents'] }],
     ['a status and a request', { status: 201, request: { headers } }],
-  ])('keeps all of an instance with methods and %s, at any depth', async (_, fields) => {
+  ])('keeps the data of an instance with methods and %s, at any depth', async (_, fields) => {
+    const reason = 'the stored result differs in values that JSON lacks: Order';
     for (const value of [orderWith(fields), { paid: [orderWith(fields)] }])
-      expect(await stored(value)).toEqual({ outcome: 'done', cost: 0, result: JSON.stringify(value) });
+      expect(await stored(value)).toEqual({ outcome: 'done', cost: 0, result: JSON.stringify(value), reason });
   });
 
   it.each<[string, unknown]>([

@@ -36,6 +36,10 @@ const hasMethods = (value: object): boolean =>
     ),
   );
 
+/** JSON keeps only an instance's fields, so its methods and getters would be missing from a repeated call's result. */
+const hasMembers = (value: object): boolean =>
+  classesOf(value).some((prototype) => Reflect.ownKeys(prototype).some((name) => name !== 'constructor'));
+
 const isCollection = (value: object): boolean =>
   Array.isArray(value) || ArrayBuffer.isView(value) || types.isMap(value) || types.isSet(value);
 
@@ -108,6 +112,7 @@ export function resultJson(result: unknown, { changed, omitted }: Losses): strin
     const isBuiltIn = isObject(original) && !['Object', 'Array'].includes(tagOf(original));
     if (part !== undefined) omitted.add(classNameOf(source as Fields));
     else if (hasToJson || isBuiltIn || !Object.is(written, source)) changed.add(tagOf(original));
+    else if (hasFields(source) && hasMembers(source)) changed.add(classNameOf(source));
     if (isObject(written)) ancestors.push({ original, written });
     return written;
   }

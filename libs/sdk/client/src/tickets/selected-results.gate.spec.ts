@@ -2,11 +2,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { requireApproval } from '../approvals/require-approval';
-import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { MemoryTable, PAYMENT, TicketScene, unavailable } from '../testing/ticket-scene';
+import { requireResult } from './ended-ticket';
 import { fileStore } from './file-store';
 import { EffectError } from './ticket-store';
 import { transactionStore } from './transaction-store';
-import { type TicketedResult, withTicket } from './with-ticket';
+import type { TicketedResult } from './types';
+import { withTicket } from './with-ticket';
 
 const TRANSFER = { id: 'tr_1', token: 'hunter2' };
 type Transfer = typeof TRANSFER;
@@ -78,7 +80,7 @@ describe.each<[string, (storedResult: Select) => Promise<() => Promise<TicketedR
     const pay = await protect(select);
     const warning = 'the result was not stored: the function `storedResult` threw an error';
     expect(await pay()).toMatchObject({ result: TRANSFER, warning, ticket: { state: 'done' } });
-    expect(await pay()).toMatchObject({ result: null, repeated: true });
+    await expect(pay().then(requireResult)).rejects.toMatchObject(unavailable(warning));
     expect(transfer).toHaveBeenCalledTimes(1);
     expect(storedText() + emitted.mock.calls.join()).not.toContain('hunter2');
   });

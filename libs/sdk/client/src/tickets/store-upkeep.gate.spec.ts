@@ -77,7 +77,7 @@ describe('a protected function whose key the swarm has forgotten', () => {
     expect(await pay()).toMatchObject({
       ...expected,
       result: null,
-      warning: expect.stringContaining('is done') as unknown,
+      resultUnavailable: true,
     });
     expect(effect).toHaveBeenCalledTimes(2);
   });
@@ -92,7 +92,12 @@ describe('a protected function whose key the swarm has forgotten', () => {
   it('withdraws a new ticket that was granted anyway', async () => {
     await pay();
     day(31);
-    const second = await scene.payer.tickets.request({ kind: 'pay', key: 'invoice-17', arguments: PAYMENT });
+    const second = await scene.payer.tickets.request({
+      kind: 'pay',
+      key: 'invoice-17',
+      arguments: PAYMENT,
+      costMax: 0,
+    });
     expect(await pay()).toMatchObject({ repeated: true });
     expect(scene.now(second)?.state).toBe('revoked');
   });

@@ -1,6 +1,6 @@
 import type { Ticket } from '@concordat/shared-state';
 import { deferred, ReadCommitted, type Session } from '../testing/locking-table';
-import { type Payment, PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { type Payment, PAYMENT, TicketScene, unavailable } from '../testing/ticket-scene';
 import { type EffectContext, withTicket } from './with-ticket';
 import { type StoredOutcome, STALE_FENCE, type StoredGrant } from './ticket-store';
 import { type TicketTable, transactionStore } from './transaction-store';
@@ -249,6 +249,6 @@ describe('an approved action whose database transaction is rolled back', () => {
     effect.mockReturnValue('x'.repeat(300));
     const warning = 'the result was not stored: the store failed with 22001';
     expect(await pay()).toMatchObject({ result: 'x'.repeat(300), warning, ticket: { state: 'done' } });
-    expect(await pay()).toMatchObject({ result: null, repeated: true, warning });
+    await expect(pay()).rejects.toMatchObject(unavailable(warning));
   });
 });

@@ -141,3 +141,20 @@ export interface StoredResultOptions<Result> {
    */
   readonly storedResult?: ((result: Result) => unknown) | undefined;
 }
+
+/** The result of a `withTicket` function, or of a protected function's `run`. */
+export interface TicketedResult<Result> {
+  /** The effect's return value. If `repeated` is true, this is the value that the earlier call stored. */
+  readonly result: Result;
+  /** The finished ticket. */
+  readonly ticket: Ticket;
+  /** True if the effect ran in an earlier call, and this call only returned the stored result. */
+  readonly repeated: boolean;
+  /** Present if the result could not be stored unchanged, or if the charge was invalid. */
+  readonly warning?: string;
+  /**
+   * Only `run` sets this, where other calls throw `RESULT_UNAVAILABLE`. `result` is then null, or the JSON form of a
+   * result that could not be stored unchanged, and `warning` says why.
+   */
+  readonly resultUnavailable?: true;
+}

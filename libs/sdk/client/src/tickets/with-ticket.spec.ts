@@ -6,7 +6,7 @@ import { RefusedRequest } from '../ask-members';
 import { SwarmClient } from '../swarm/swarm-client';
 import { type Asked, requestsIn } from '../testing/state-link';
 import { timed } from '../testing/locking-table';
-import { MemoryTable, type Payment, PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { MemoryTable, type Payment, PAYMENT, TicketScene, unavailable } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
 import { heartbeatStore } from './heartbeat-store';
 import { type EffectContext, withTicket, type WithTicketOptions } from './with-ticket';
@@ -155,13 +155,13 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   );
 
   it.each([
-    ['receipt', { result: null, warning: expect.stringContaining('no result') as unknown }, 0],
-    ['finish', { result: 'paid' }, 1],
+    ['receipt', unavailable('no result'), 0],
+    ['finish', { result: 'paid', repeated: true }, 1],
   ] as const)('succeeds after a lost %s request once the ticket is settled as done', async (step, expected, runs) => {
     lose(step);
     await codeOf(pay());
     settle('done');
-    for (const repeat of [await pay(), await pay()]) expect(repeat).toMatchObject({ ...expected, repeated: true });
+    for (const _ of [1, 2]) expect(await pay().catch((thrown: unknown) => thrown)).toMatchObject(expected);
     expect(effect).toHaveBeenCalledTimes(runs);
   });
 
@@ -182,7 +182,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   it('reports an action that finished with another store as done, without a result', async () => {
     await pay();
     store = await fileStore(join(folder, 'new'));
-    expect(await pay()).toMatchObject({ result: null, repeated: true, ticket: { state: 'done' } });
+    await expect(pay()).rejects.toMatchObject(unavailable('no result'));
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
@@ -255,7 +255,7 @@ describe('error handling for an approved action with a file store', () => {
     expect(scene.now(ticket)).toMatchObject({ state: 'unsure', reason: 'the effect threw an error' });
     scene.link.aheadMs = 60_000;
     scene.link.operate({ op: 'finish', ticket: ticket.id, outcome: 'done' });
-    expect(await pay()).toMatchObject({ result: null, repeated: true, ticket: { state: 'done' } });
+    await expect(pay()).rejects.toMatchObject(unavailable('no result'));
     expect(effect).toHaveBeenCalledTimes(1);
   });
 });

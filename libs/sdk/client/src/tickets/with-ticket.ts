@@ -8,7 +8,7 @@ import { grantErrorOf, type TicketReceipt } from './ticket-receipt';
 import { ActionMarkers } from './action-markers';
 import { isConstraintViolation, isTransient, isValueTooLong, isWriteForbidden } from './database-errors';
 import { resultOfEarlier } from './earlier-result';
-import { CODES, DAMAGED, hasOutcome, resultOfEnded } from './ended-ticket';
+import { CODES, DAMAGED, hasOutcome, requireResult, resultOfEnded, resultOfStored } from './ended-ticket';
 import { checkNoGenerator, completed } from './lazy-results';
 import { checkStoredResult, done, failed, noEffect, withoutResult } from './outcomes';
 import { isOwnFailure } from './own-failures';
@@ -18,7 +18,7 @@ import { argumentsText, actionDigest } from './action-digest';
 import type { SwarmTickets } from './swarm-tickets';
 import { type TicketId, ticketIdOf } from './ticket-id';
 import { EffectError, KEY_TAKEN, type Marker, type StoredOutcome, type TicketStore } from './ticket-store';
-import type { StoredResultOptions, TicketEnd, TicketStart } from './types';
+import type { StoredResultOptions, TicketedResult, TicketEnd, TicketStart } from './types';
 
 /**
  * The options of {@link withTicket}. The executor computes resource and cost from the arguments, instead of trusting
@@ -56,21 +56,6 @@ export interface EffectContext<Transaction> {
    * with `cost_from` is always charged in full.
    */
   readonly charge: (cost: number) => void;
-}
-
-/** The result of a successful call of a {@link withTicket} function. */
-export interface TicketedResult<Result> {
-  /**
-   * The effect's return value. If `repeated` is true, this is the value that the earlier call stored as JSON, or null
-   * if the store does not have it.
-   */
-  readonly result: Result;
-  /** The finished ticket. */
-  readonly ticket: Ticket;
-  /** True if the effect ran in an earlier call, and this call only returned the stored result. */
-  readonly repeated: boolean;
-  /** Present if the result could not be stored unchanged, or if the charge was invalid. */
-  readonly warning?: string;
 }
 
 /**
@@ -296,8 +281,8 @@ class Attempt<Arguments, Result, Transaction> {
         cause: this.threw?.error,
         result: value ?? undefined,
       });
+    if (own === undefined) return { ...resultOfStored(stored), ticket, repeated: true } as TicketedResult<Result>;
     const warning = stored.reason ? { warning: stored.reason } : {};
-    if (own === undefined) return { result: value, ticket, repeated: true, ...warning };
     if (stored.reason) process.emitWarning(`ticket ${known.id}: ${stored.reason}`, 'ConcordatWarning');
     return { result: value, ticket, repeated: false, ...warning };
   }
@@ -347,6 +332,7 @@ class Attempt<Arguments, Result, Transaction> {
  *
  * - `NO_EFFECT`: the action did not happen.
  * - `FAILED`: the effect reported a failure with an {@link EffectError}.
+ * - `RESULT_UNAVAILABLE`: the action is done, but the store lacks its result or could not keep it unchanged.
  * - `UNSURE`: the effect began, but its outcome is unknown. Inspect the resource and settle the ticket.
  * - `UNREPORTED`: the store has the outcome, but the swarm does not. Call again.
  * - `STILL_RUNNING`: another call is running the effect. Call again.
@@ -373,11 +359,11 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
   const { running, closed } = tickets.loopParts;
   return async (ticket, args, options, ...surplus: []) => {
     checkOptions('a function of withTicket', options, surplus);
-    return running.run(closed, () => call(ticket, args, options));
+    return requireResult(await running.run(closed, () => call(ticket, args, options)));
   };
 }
 
-/** Like `withTicket`, but the caller must make the client's `close` wait for each call. */
+/** Like `withTicket`, but it reports an unavailable result, and the caller must make `close` wait for each call. */
 export function ticketedCall<Arguments, Result, Transaction = undefined>(
   tickets: SwarmTickets,
   config: WithTicketOptions<Arguments, Transaction, Result>,
