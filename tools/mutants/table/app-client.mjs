@@ -16,7 +16,7 @@ export const APP_CLIENT = [
   },
   {
     name: 'metrics-name-hidden-apps',
-    rule: 'Public metrics name no application while a restricted client is admitted.',
+    rule: 'Public metrics name no application.',
     patches: [patch('telemetry/metrics', 'apps.withoutNames(', '(')],
     killers: [test('telemetry/app-metrics')],
   },

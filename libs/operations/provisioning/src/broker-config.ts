@@ -44,10 +44,15 @@ const STORE_BYTES_MAX = 8 * 1024 * MEBIBYTE;
 const list = (subjects: readonly string[], indent: string): string =>
   `[\n${subjects.map((subject) => `${indent}  ${JSON.stringify(subject)}`).join('\n')}\n${indent}]`;
 
+/** Returns the text of a configuration that is about to be replaced. The path may also name a pipe. */
+export const existingConfig = (file: string | undefined): string | undefined =>
+  file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() === true
+    ? readFileSync(file, 'utf8')
+    : undefined;
+
 /** Returns the limit in an existing configuration, because a server refuses to reload a file that changes it. */
 function subscriptionsMaxIn(file: string | undefined): number | undefined {
-  if (file === undefined || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
-  const limit = /^max_subscriptions: (\d+)$/m.exec(readFileSync(file, 'utf8'))?.[1];
+  const limit = /^max_subscriptions: (\d+)$/m.exec(existingConfig(file) ?? '')?.[1];
   return limit === undefined ? undefined : Number(limit);
 }
 
@@ -65,6 +70,14 @@ write_deadline: "5s"`;
  */
 export const monitoringText = (isInKubernetes = false): string =>
   `http: "${isInKubernetes ? '0.0.0.0' : '127.0.0.1'}:8222"`;
+
+const monitoringIn = (config: string): string | undefined => /^http: .*/m.exec(config)?.[0];
+
+/** Returns a warning if a server would refuse to reload the new configuration, which it reports only in its log. */
+export const restartWarning = (before: string | undefined, after: string): string | undefined =>
+  before === undefined || monitoringIn(before) === monitoringIn(after)
+    ? undefined
+    : 'the address of the monitoring port has changed: restart the NATS servers one at a time. A reload would apply nothing.';
 
 /** Returns one user of a server, with the permissions of its role. */
 export function userText(swarm: string, identity: Identity, domain: string | undefined): string {

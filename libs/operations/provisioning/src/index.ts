@@ -1,5 +1,5 @@
 // Creates what a deployment needs: keys, certificates, the broker's configuration and Kubernetes Secrets.
-export { brokerConfig } from './broker-config';
+export { brokerConfig, existingConfig, restartWarning } from './broker-config';
 export { Files } from './files';
 export type { BrokerRole, Identity } from './identities';
 export { identitySecrets, restoreIdentities, withoutOfflineKeys } from './kubernetes/identity-secrets';

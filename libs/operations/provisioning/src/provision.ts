@@ -7,7 +7,7 @@ import { genesisText, keyFileOf, makeKey, OPERATOR_KEY, usageError } from '@conc
 import { hasApiTokens, TOKEN_FILE, writeApiTokens } from './api-tokens';
 import type { Subject } from './authority';
 import { checkAuthorityReplacement } from './authority-check';
-import { brokerConfig } from './broker-config';
+import { brokerConfig, existingConfig, restartWarning } from './broker-config';
 import { writeContexts } from './contexts';
 import { Files } from './files';
 import { foldersIn, type Founding, foundSwarm, ignoreIdentities } from './found-swarm';
@@ -53,6 +53,7 @@ export interface Provisioned {
   readonly isAuthorityReplaced: boolean;
   /** The file with the operator's API token, if there is one. */
   readonly tokenFile: string | undefined;
+  readonly warning: string | undefined;
 }
 
 /** The directory of the certificate authority. It is only needed to issue more TLS certificates. */
@@ -95,22 +96,13 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
   }
   const system = nkeyIn(files, join(out, 'operator', 'nats-system.nk'));
   const isInKubernetes = names.isOfChart && options.natsUrl === undefined;
+  const broker = { genesis, identities, system, servers, store, jetstreamDomain, isInKubernetes };
+  let warning: string | undefined;
   for (const server of servers) {
     const file = join(out, server, 'nats-server.conf');
-    files.keep(
-      file,
-      brokerConfig({
-        genesis,
-        identities,
-        system,
-        server,
-        servers,
-        store,
-        jetstreamDomain,
-        isInKubernetes,
-        replaces: file,
-      }),
-    );
+    const config = brokerConfig({ ...broker, server, replaces: file });
+    warning ??= restartWarning(existingConfig(file), config);
+    files.keep(file, config);
   }
   const tokens = options.tokens === true || !names.isOfChart || hasApiTokens(out);
   if (tokens) writeApiTokens(files, out, identities);
@@ -122,6 +114,7 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
     identities: [...identities.map(({ name }) => name), ...servers],
     written: files.written,
     isAuthorityReplaced,
+    warning,
     tokenFile: tokens ? join(out, 'operator', TOKEN_FILE) : undefined,
   };
 }

@@ -84,6 +84,19 @@ describe('concordat setup nats-config', () => {
     expect((await run(['nats-config', '--update', at('monitoring.conf')], env)).out).toContain(`http: "${after}:8222"`);
   });
 
+  it.each([
+    ['provision', () => ['provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']],
+    ['nats-config', () => ['nats-config', ...options, '--out', at('all', 'a', 'nats-server.conf')]],
+    ['nats-config --update', () => ['nats-config', '--update', at('all', 'a', 'nats-server.conf')]],
+  ])('asks for a restart when %s moves the monitoring port, which a server cannot reload', async (_, args) => {
+    const file = at('all', 'a', 'nats-server.conf');
+    const generated = readFileSync(file, 'utf8');
+    writeFileSync(file, generated.replace('127.0.0.1:8222', '0.0.0.0:8222'));
+    expect((await run(args())).err).toContain('restart the NATS servers');
+    writeFileSync(file, generated);
+    expect((await run(args())).err).not.toContain('restart');
+  });
+
   it('warns if a configuration has no user to update', async () => {
     writeFileSync(at('own.conf'), 'port: 4222\n');
     const { exitCode, out, err } = await run(['nats-config', '--update', at('own.conf')]);

@@ -1,7 +1,15 @@
 import { dirname } from 'node:path';
 import { GUARDS, type GuardName } from '@concordat/local-swarm';
 import { isId } from '@concordat/protocol';
-import { brokerConfig, Files, updatePermissions, type BrokerRole, type Identity } from '@concordat/provisioning';
+import {
+  brokerConfig,
+  existingConfig,
+  Files,
+  restartWarning,
+  updatePermissions,
+  type BrokerRole,
+  type Identity,
+} from '@concordat/provisioning';
 import { EXIT, readGenesisFile, readText, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
@@ -125,6 +133,8 @@ function write(options: NatsConfigOptions, session: Session): ExitCode {
     removed = [],
   }: Generated = source === undefined ? generate(options, isInKubernetes) : updatePermissions(source, isInKubernetes);
   if (users.length === 0) session.output.warning('the configuration has no generated user, so it is unchanged.');
+  const warning = restartWarning(source ?? existingConfig(out), text);
+  if (warning !== undefined) session.output.warning(warning);
   if (removed.length > 0)
     session.output.warning(
       `removed the permissions ${removed.join(', ')}: to keep a user as it is, delete the comment above it.`,

@@ -71,13 +71,14 @@ export function registerProvision(program: Command, session: Session): void {
 }
 
 async function run(options: Options, session: Session): Promise<ExitCode> {
-  const { genesis, identities, written, isAuthorityReplaced, tokenFile } = await provision(options);
+  const { genesis, identities, written, isAuthorityReplaced, tokenFile, warning } = await provision(options);
   if (options.newAuthority === true && written.length === 0)
     throw new CliError(
       EXIT.no,
       'UNCHANGED',
       `the certificate authority was not replaced, because its key is still in ${join(options.out, 'authority')}: to replace it, move that directory away, and repeat this command.`,
     );
+  if (warning !== undefined) session.output.warning(warning);
   warnOfOtherStop(options, genesis, session.output);
   if (options.operators !== undefined) warnOfThresholdOne(session.output, options, genesis.table);
   const id = swarmId(nativeHash, genesis);
