@@ -71,7 +71,9 @@ describe('a swarm under attack', () => {
       const { out_of_reach: missed } = await healthOf(witness);
       return JSON.stringify(missed) === '["node-1"]';
     });
-    expect(await concordat('propose', '1', '--wait', '--server', witness)).toMatchObject({ exitCode: 0 });
+    expect(await concordat('propose', '1', '--wait', '--swarm', up.folder, '--server', witness)).toMatchObject({
+      exitCode: 0,
+    });
     const earlier = up.events.length;
     attack.kill('SIGKILL');
     await ended;

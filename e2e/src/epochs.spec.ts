@@ -219,7 +219,7 @@ describe('membership changes across epochs', () => {
     const epochs = await cli('epochs', ...genesis, '--out', join(swarm.folder, 'epochs.json'));
     expect(epochs['changes']).toHaveLength(7);
     const certificate = join(swarm.folder, 'decision.json');
-    await cli('propose', '7', '--cert', certificate);
+    await cli('propose', '7', '--cert', certificate, ...genesis);
     const chain = ['--epochs', join(swarm.folder, 'epochs.json')];
     expect(await offline('verify', certificate, ...genesis, ...chain)).toMatchObject({ holds: true, epoch: 7 });
   });

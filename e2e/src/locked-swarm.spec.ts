@@ -27,7 +27,7 @@ describe('a swarm with TLS and broker authentication', () => {
     socket.send(JSON.stringify({ type: 'subscribe', events: ['decided'] }));
     const proposed = await concordatIn(
       { NODE_EXTRA_CA_CERTS: swarm.authority },
-      ...['propose', '"over HTTPS"', '--wait', '--server', swarm.urlOf('node-0')],
+      ...['propose', '"over HTTPS"', '--wait', '--unverified', '--server', swarm.urlOf('node-0')],
     );
     expect(proposed).toMatchObject({ exitCode: 0, body: { status: 'decided' } });
     expect(await told).toContain('decided');

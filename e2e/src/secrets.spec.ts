@@ -81,7 +81,15 @@ describe('secret leaks', () => {
     await provisioned.restartBroker();
     await swarm.ready();
     const environment = { NODE_EXTRA_CA_CERTS: swarm.authority, CONCORDAT_TOKEN: TOKEN };
-    const proposed = await concordatIn(environment, 'propose', '1', '--wait', '--server', swarm.urlOf('node-1'));
+    const proposed = await concordatIn(
+      environment,
+      'propose',
+      '1',
+      '--wait',
+      '--unverified',
+      '--server',
+      swarm.urlOf('node-1'),
+    );
     expect(proposed.exitCode).toBe(0);
     await Promise.all(swarm.processes.map((running) => running.end('SIGTERM')));
 

@@ -142,7 +142,8 @@ describe('the exact JSON text of a value', () => {
   });
 
   it('is preserved when proposed and verified with the CLI', async () => {
-    const [server, file] = [['--server', swarm.member(0).url], join(swarm.folder, 'all.json')];
+    const server = ['--server', swarm.member(0).url, '--genesis', join(swarm.folder, 'genesis.json')];
+    const file = join(swarm.folder, 'all.json');
     const shown = await run(process.execPath, [CLI, 'propose', ALL, ...server, '--cert', file]);
     // Invisible characters are printed as the equivalent JSON escapes.
     expect(shown.stdout).toContain(ALL.replace('\u2028', '\\u2028').replace('\ufeff', '\\ufeff'));

@@ -23,6 +23,8 @@ const readiness = (index) =>
   }).catch((error) => `no response (${error.message}): run kubectl describe pod ${service.hostname}-${index}`);
 
 async function decide() {
+  // The image may be of a release whose `decide` takes no genesis.
+  const trusted = concordat('decide', '--help').stdout.includes('--genesis') ? GENESIS : [];
   const deadline = performance.now() + Number(process.env.WAIT_SECONDS) * 1_000;
   for (;;) {
     const { status, stdout, stderr } = concordat(
@@ -30,6 +32,7 @@ async function decide() {
       '{"action":"helm-test"}',
       '--cert=/tmp/decision.json',
       '--json',
+      ...trusted,
     );
     if (status === 0) return;
     if (REFUSED.test(stderr))

@@ -200,4 +200,11 @@ export const CONTEXTS = [
     patches: [patch('client/swarm/trust', 'unverified = false', 'unverified = options.genesis === undefined')],
     killers: [test('client/swarm/connect')],
   },
+  {
+    name: 'command-unverified-by-default',
+    section: '20.10',
+    rule: 'A command without a genesis shows a decision only with `--unverified`.',
+    patches: [patch('cli/commands/proposals/verified-proposals', 'unverified === true', '!existsSync(genesis)')],
+    killers: [test('cli/commands/proposals/asking')],
+  },
 ];

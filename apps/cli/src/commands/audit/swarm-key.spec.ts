@@ -82,7 +82,7 @@ describe('concordat audit swarm-key (threshold key)', () => {
 
   it('exports a threshold-signed decision that verifies offline unless it is modified', async () => {
     writeFileSync(keyFile, JSON.stringify(key));
-    const get = ['get', full.proposal_id, '--compact', '--server', server.url];
+    const get = ['get', full.proposal_id, '--compact', '--unverified', '--server', server.url];
     expect((await run(get)).exitCode).toBe(EXIT.usage);
     expect((await run([...get, '--cert', file])).exitCode).toBe(EXIT.done);
     const verify = () => run(['verify', file, ...trusted, '--swarm-key', keyFile]);

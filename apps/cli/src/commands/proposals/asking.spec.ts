@@ -130,7 +130,22 @@ describe('proposal and status commands', () => {
     folder.remove();
   });
 
-  const ask = (...args: string[]): ReturnType<typeof run> => run(args, { CONCORDAT_URL: server.url });
+  const ask = (...args: string[]): ReturnType<typeof run> => {
+    const showsDecisions = ['propose', 'decide', 'get', 'history'].includes(args[0] ?? '');
+    return run(showsDecisions ? [...args, '--unverified'] : args, { CONCORDAT_URL: server.url });
+  };
+
+  it.each(['decide x', 'proposal submit x --wait', 'proposal get node-1:0:7', 'proposal history'])(
+    '`%s` needs either a genesis or --unverified',
+    async (line) => {
+      const words = [...line.split(' '), '--server', server.url];
+      const missing = await run(words);
+      expect([missing.exitCode, missing.out]).toEqual([EXIT.usage, '']);
+      expect(missing.err).toMatch(/no genesis was found.*--unverified/s);
+      const both = await run([...words, '--unverified', '--genesis', 'genesis.json']);
+      expect([both.exitCode, both.err]).toEqual([EXIT.usage, expect.stringContaining('cannot be used with')]);
+    },
+  );
 
   const values = [
     { text: '{"action":"go"}', value: { action: 'go' } },
@@ -180,7 +195,7 @@ describe('proposal and status commands', () => {
       duration          3.5 ms
       proven Byzantine  none
       certificate       save it with --cert FILE
-      verified          no, because the swarm's genesis is not known: pass it with --genesis
+      verified          no, because of --unverified
       "
     `);
   });

@@ -5,7 +5,13 @@ import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
 import { serverOption, type Session } from '../../session';
 import { describeProposal, writeCertificate } from './proposal-text';
-import { genesisIfKnown, reachOfMembers, verifiedState, type VerifyingOptions } from './verified-proposals';
+import {
+  trustedGenesis,
+  unverifiedOption,
+  reachOfMembers,
+  verifiedState,
+  type VerifyingOptions,
+} from './verified-proposals';
 
 interface GetOptions extends VerifyingOptions {
   readonly cert?: string;
@@ -27,12 +33,13 @@ export function registerGet(program: Command, session: Session): void {
     )
     .addOption(serverOption())
     .addOption(genesisOption())
+    .addOption(unverifiedOption())
     .action(
       session.action(async (id: string, options: GetOptions) => {
         const api = apiOf(options, session);
         if (options.compact === true && options.cert === undefined)
           throw usageError('--compact requires --cert, which names the certificate file.');
-        const genesis = genesisIfKnown(options, session);
+        const genesis = trustedGenesis(options, session);
         const reported = await api.call('get_proposal', { proposal_id: id });
         const found =
           genesis === undefined

@@ -18,7 +18,8 @@ describe('concordat proposal history', () => {
   beforeEach(() => (server.requests.length = 0));
   afterAll(() => server.close());
 
-  const history = (...args: string[]): Promise<Captured> => run(['history', '--server', server.url, ...args]);
+  const history = (...args: string[]): Promise<Captured> =>
+    run(['history', '--unverified', '--server', server.url, ...args]);
   const idsIn = ({ out }: Captured): string[] =>
     (JSON.parse(out) as { recent_decisions: { proposal_id: string }[] }).recent_decisions.map(
       ({ proposal_id: id }) => id,

@@ -9,7 +9,7 @@ import { apiOf } from '../../member-api';
 import { serverOption, type Session } from '../../session';
 import { toCliError } from '../../state/connection';
 import { UNVERIFIED } from './proposal-text';
-import { genesisIfKnown, reachOfMembers, type VerifyingOptions } from './verified-proposals';
+import { reachOfMembers, trustedGenesis, unverifiedOption, type VerifyingOptions } from './verified-proposals';
 import { allowPartialOption, type PartialOptions, requireWhole } from '../../output/partial-result';
 
 interface HistoryOptions extends VerifyingOptions, PartialOptions {
@@ -43,9 +43,10 @@ export function registerHistory(program: Command, session: Session): void {
     .addOption(allowPartialOption())
     .addOption(serverOption())
     .addOption(genesisOption())
+    .addOption(unverifiedOption())
     .action(
       session.action(async (options: HistoryOptions) => {
-        const genesis = genesisIfKnown(options, session);
+        const genesis = trustedGenesis(options, session);
         const history = await (genesis === undefined
           ? latest((request) => pageOf(apiOf(options, session), request), options)
           : withHistory(genesis, reachOfMembers(options, session), (log) =>

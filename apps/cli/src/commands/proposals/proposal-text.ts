@@ -3,7 +3,7 @@ import { type Output } from '../../output/output';
 import { writeJsonOutput } from '../../output/output-file';
 
 /** Shown with a response that only one member has reported. */
-export const UNVERIFIED = "no, because the swarm's genesis is not known: pass it with --genesis";
+export const UNVERIFIED = 'no, because of --unverified';
 
 /**
  * Formats a proposal's state. The certificate is not printed; `certificateFile` is the file to which it was written, if

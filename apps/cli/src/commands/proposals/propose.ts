@@ -10,7 +10,7 @@ import { apiOf } from '../../member-api';
 import { checkOutput } from '../../output/output-file';
 import { serverOption, type Session } from '../../session';
 import { describeProposal, writeCertificate } from './proposal-text';
-import { genesisIfKnown, verifiedDecision, type VerifyingOptions } from './verified-proposals';
+import { trustedGenesis, unverifiedOption, verifiedDecision, type VerifyingOptions } from './verified-proposals';
 
 interface ProposeOptions extends VerifyingOptions {
   readonly category?: (typeof CLIENT_CATEGORIES)[number];
@@ -63,7 +63,8 @@ const proposalOptions = (command: Command): Command =>
     .option('--unanimous', 'require approval by every member, and wait for the result')
     .option('--cert <file>', 'wait for the decision, and write its certificate to this file')
     .addOption(serverOption())
-    .addOption(genesisOption());
+    .addOption(genesisOption())
+    .addOption(unverifiedOption());
 
 async function propose(value: string, options: ProposeOptions, session: Session): Promise<ExitCode> {
   if (options.cert !== undefined) checkOutput(options.cert);
@@ -71,7 +72,7 @@ async function propose(value: string, options: ProposeOptions, session: Session)
     return await proposeThroughMember(value, options, session);
   } catch (thrown) {
     const { context } = session.target;
-    const { proposer, unanimous, cert, server: _, genesis: _genesis, ...terms } = options;
+    const { proposer, unanimous, cert, server: _, genesis: _genesis, unverified: _unverified, ...terms } = options;
     const isOwnMemberDown =
       thrown instanceof NoMemberError && thrown.failures.some(({ code }) => code === 'OTHER_PARTY');
     // Only a member records a proposer's name, or asks all members for their approval.
@@ -109,7 +110,7 @@ async function proposeThroughMember(value: string, options: ProposeOptions, sess
     );
     return EXIT.done;
   }
-  const genesis = genesisIfKnown(options, session);
+  const genesis = trustedGenesis(options, session);
   const progress = session.output.progress('waiting for the decision');
   // Without `--timeout`, the member applies its default proposal timeout, but the CLI waits for the longest timeout
   // that the API allows. Waiting only for the default timeout would not be enough: members reject a proposal that lacks

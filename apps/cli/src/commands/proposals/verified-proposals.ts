@@ -2,22 +2,32 @@ import { existsSync } from 'node:fs';
 import { type ConnectOptions, NotDecidedError } from '@concordat/client';
 import { type DecisionProof } from '@concordat/client/verify';
 import { type Genesis, genesisToJson, jsonMeaning, JsonText, writeJson } from '@concordat/protocol';
-import { checkDecision, CliError, EXIT, type ProposalState, readGenesisFile } from '@concordat/tooling';
+import { checkDecision, CliError, EXIT, type ProposalState, readGenesisFile, usageError } from '@concordat/tooling';
+import { Option } from 'commander';
 import { pinOf } from '../../arguments/epoch-pin';
 import { apiOf } from '../../member-api';
 import { memberUrlOf, type ServerOptions, type Session, tokenOf } from '../../session';
 import { toCliError } from '../../state/connection';
 import { verifyFetchingMissing } from '../../verification/verification';
 
-/** The options of a command that verifies decisions if it has a genesis. */
+/** The options of a command that shows decisions. */
 export interface VerifyingOptions extends ServerOptions {
   readonly genesis: string;
+  readonly unverified?: boolean;
 }
 
-/** Returns the swarm's genesis, or undefined if the user named none and discovery found none. */
-export function genesisIfKnown({ genesis }: VerifyingOptions, { args }: Session): Genesis | undefined {
+/** Creates the `--unverified` option. */
+export const unverifiedOption = (): Option =>
+  new Option('--unverified', "trust one member's response, which needs no genesis").conflicts('genesis');
+
+/** Returns the swarm's genesis, or undefined for `--unverified`. Throws a CliError if there is neither. */
+export function trustedGenesis({ genesis, unverified }: VerifyingOptions, { args }: Session): Genesis | undefined {
+  if (unverified === true) return undefined;
   const isNamed = args.some((word) => word === '--genesis' || word.startsWith('--genesis='));
-  return isNamed || existsSync(genesis) ? readGenesisFile(genesis) : undefined;
+  if (isNamed || existsSync(genesis)) return readGenesisFile(genesis);
+  throw usageError(
+    'no genesis was found, so the response cannot be verified: pass --genesis FILE or --context NAME, or start a local swarm with `concordat up`. To trust whichever member responds, pass --unverified.',
+  );
 }
 
 /** Returns the options with which the client library reaches the selected member, and then the swarm's other members. */
