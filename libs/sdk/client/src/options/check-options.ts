@@ -29,6 +29,13 @@ export function checkSurplus(call: string, surplus: readonly unknown[]): void {
 /** A promise, a signal, a URL and a Map are objects too, but a call would read no field from them. */
 const hasFields = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object Object]';
 
+/** Returns an object's enumerable names, also those that it inherits. */
+function namesOf(value: object): readonly string[] {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || prototype === Object.prototype) return Object.keys(value);
+  return [...Object.keys(value), ...namesOf(prototype)];
+}
+
 /** Throws unless an argument is an object. `checkedRequest` then rejects its unknown fields. */
 export function checkObject(name: string, value: unknown): void {
   if (!hasFields(value)) throw optionError(name, `${name}: must be an object with named fields`);
@@ -49,7 +56,7 @@ export function checkOptions<Name extends Call, Options extends object>(
   if (!hasFields(options))
     throw optionError(call, `options: must be an object; the options of ${call} are ${known.join(', ')}`);
   const fields = options as Readonly<Record<string, unknown>>;
-  for (const name in fields) {
+  for (const name of namesOf(options)) {
     if (fields[name] === undefined) continue;
     if (!known.includes(name)) throw unknownOption(call, name);
     if (FLAGS.includes(name) && typeof fields[name] !== 'boolean')
