@@ -182,10 +182,10 @@ export class Attesters {
         if (signed.size > 2 * committee.f) return;
         const { executed, oldest, node_id, signature } = response as AttestedBounds;
         const bytes = attestedBytes(nativeHash, this.ports.identity.swarmId, question, { executed, oldest });
-        const member = attesterOf(basis, bytes, response);
-        if (member === undefined || !committee.isVoter(member) || ![executed, oldest].every(Number.isSafeInteger))
+        const signer = attesterOf(basis, bytes, response);
+        if (signer === undefined || !committee.isVoter(signer) || ![executed, oldest].every(Number.isSafeInteger))
           return;
-        signed.set(member, { node_id, signature, executed, oldest });
+        signed.set(signer, { node_id, signature, executed, oldest });
         if (signed.size > 2 * committee.f) resolve({ epoch: committee.epoch, bounds: [...signed.values()] });
       };
       // `take` throws for a malformed response, which then counts like a missing one.
