@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import collections
 import copy
-import json
 import os
 import time
 import urllib.parse
-import warnings
 import weakref
 from collections.abc import AsyncIterator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, cast
@@ -36,11 +34,10 @@ from .state.client import State
 from .state.session import Session
 from .tickets.client import Tickets
 from .unsigned import Unsigned
+from .values import JsonText, written
 
 _RECENT_DECISIONS_MAX = 4096
 _SENT_ONCE = {route.http for route in OPERATIONS.values() if not route.idempotent}
-_SIGNED_FIELDS = ("category", "priority", "metadata")
-_warned_fields: set[tuple[str, str]] = set()
 _SWARMS: weakref.WeakSet[Swarm] = weakref.WeakSet()
 
 
@@ -56,15 +53,6 @@ def _after_fork() -> None:
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_after_fork)
-
-
-def _warn_of_unknown(call: str, fields: Json) -> None:
-    """Warns once about each field that a signed proposal ignores. Members reject unknown fields of an unsigned one."""
-    for name, value in fields.items():
-        if name not in _SIGNED_FIELDS and value is not None and (call, name) not in _warned_fields:
-            _warned_fields.add((call, name))
-            known = ", ".join(("timeout", *_SIGNED_FIELDS))
-            warnings.warn(f"{call} ignores the unknown option {name!r}; its options are {known}", stacklevel=3)
 
 
 def _accepted(answer: Any, *texts: str) -> Any:
@@ -265,39 +253,57 @@ class Swarm:
 
         Raises SwarmError if the request fails.
         """
-        data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+        data = body if body is None or isinstance(body, bytes) else written(body, path="body").encode()
         once = data is not None and f"POST /api/v1/{path.split('?')[0]}" in _SENT_ONCE
         return self._members.ask(f"/api/v1/{path}", data, timeout, once)
 
-    def propose(self, /, value: object, timeout: float = 30, **fields: Any) -> str:
+    def propose(
+        self,
+        /,
+        value: object,
+        timeout: float = 30,
+        *,
+        category: str = "general",
+        priority: str = "normal",
+        metadata: Json | JsonText | None = None,
+    ) -> str:
         """Submits a JSON value and returns its proposal id, without waiting for the decision.
 
-        The proposal expires if it is not decided within `timeout` seconds. `fields` may set `category`, `priority`
-        and `metadata`. Raises SwarmError if the proposal is rejected or its outcome is unknown.
+        The proposal expires if it is not decided within `timeout` seconds. Raises SwarmError if the proposal is
+        rejected or its outcome is unknown.
 
         Example:
             proposal_id = swarm.propose({"replicas": 7}, priority="high")
         """
+        fields = {"category": category, "priority": priority, "metadata": metadata}
         if self._proposer:
-            _warn_of_unknown("propose", fields)
             return self._proposer.propose(value, timeout, fields)
         response = retry_overloads(
             lambda left: self.call("propose", timeout=5, **self._unsigned(value, left, fields)), timeout
         )
         return cast(str, _accepted(response)["proposal_id"])
 
-    def decide(self, /, value: object, timeout: float = 30, **fields: Any) -> Decision:
+    def decide(
+        self,
+        /,
+        value: object,
+        timeout: float = 30,
+        *,
+        category: str = "general",
+        priority: str = "normal",
+        metadata: Json | JsonText | None = None,
+    ) -> Decision:
         """Submits a JSON value, waits up to `timeout` seconds, and returns the decision with its certificate.
 
-        `fields` may set `category`, `priority` and `metadata`. Raises VerificationError if the certificate is invalid,
-        and SwarmError if the proposal is not decided. After the code UNKNOWN_OUTCOME, it may still have been decided.
+        Raises VerificationError if the certificate is invalid, and SwarmError if the proposal is not decided. After the
+        code UNKNOWN_OUTCOME, it may still have been decided.
 
         Example:
             decision = swarm.decide({"action": "scale", "replicas": 7})
             print(decision["proposal_id"], decision["decided_value"])
         """
+        fields = {"category": category, "priority": priority, "metadata": metadata}
         if self._proposer:
-            _warn_of_unknown("decide", fields)
             known_epoch = self._proofs.known_epoch
             decided = self._proposer.decide(value, timeout, fields)
             is_current = decided["certificate"]["epoch"] >= known_epoch
