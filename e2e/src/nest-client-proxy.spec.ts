@@ -109,6 +109,18 @@ describe("NestJS's ClientProxy.send", () => {
     });
   });
 
+  it.each([
+    ['state.txn', 'if-match', '"1"', {}],
+    ['state.put', 'IF-MATCH', '', { key: 'a', value: '' }],
+    ['propose', 'idempotency-key', 'k', { value: 1 }],
+  ])('rejects %s with the header %s: %p', async (endpoint, name, value, request) => {
+    const given = headers();
+    given.set(name, value);
+    await expect(send(endpoint, new NatsRecordBuilder(request).setHeaders(given).build())).rejects.toMatchObject({
+      details: [{ field: expect.stringMatching(new RegExp(`^${name}$`, 'i')) as string }],
+    });
+  });
+
   it('answers 1,000 concurrent calls, each of which needs a subscription', async () => {
     const calls = Array.from({ length: 1_000 }, () => send('health', {}).catch((thrown: unknown) => thrown as Fields));
     // A busy member may refuse a call, but no response may be lost.

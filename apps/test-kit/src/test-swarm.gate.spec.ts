@@ -30,6 +30,16 @@ describe.each(['real', 'fake'])('a test swarm with %s timers', (timers) => {
     expect(await exists('color')).toBe(false);
   });
 
+  it('rejects options in every call, because none has any', async () => {
+    const options = { surplus: 1 };
+    const methods = Object.entries(swarm).filter(([name, each]) => typeof each === 'function' && name !== 'now');
+    expect(methods.length).toBeGreaterThan(0);
+    for (const method of [testSwarm, ...methods.map(([, each]: [string, unknown]) => each)])
+      await expect(Reflect.apply(method as () => unknown, swarm, [options, options, options])).rejects.toThrow(
+        'too many arguments',
+      );
+  });
+
   it('expires a lease when its ttl has passed, and not before', async () => {
     await client.state.put('session', '', { lease: await client.state.grant(600_000) });
     await swarm.advance(300_000);

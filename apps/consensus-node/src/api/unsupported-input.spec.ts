@@ -26,6 +26,19 @@ it.each<[string, string, object]>([
   expect(member.shared.view.revision).toBe(0);
 });
 
+it.each([
+  ['If-Match', { 'if-match': '' }],
+  ['if_revision', { 'if-match': '"1"', 'if-none-match': '*' }],
+])('rejects a put with an empty or contradictory condition (%s)', async (field, headers) => {
+  const response = await app.inject({
+    method: 'POST',
+    url: '/api/v1/state/put',
+    headers,
+    payload: { key: 'a', value: '' },
+  });
+  expect(response.json()).toMatchObject(refusalOf(field));
+});
+
 it('answers a GET with which a cache validates its copy, and rejects one with a precondition', async () => {
   const url = '/api/v1/state/key?key=a';
   const headers = { 'if-none-match': '"1"', 'if-modified-since': new Date(0).toUTCString() };

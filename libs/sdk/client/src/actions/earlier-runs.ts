@@ -6,6 +6,7 @@ import { DAMAGED, resultOfEnded } from '../tickets/ended-ticket';
 import { noEffect } from '../tickets/outcomes';
 import { type RunRecord, StoreAccess, storeFailed } from '../tickets/store-access';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
+import { endOf } from '../tickets/ticket-end';
 import type { TicketStore } from '../tickets/ticket-store';
 import type { TicketedResult, TicketEnd } from '../tickets/types';
 import type { ActionCall, ActionOptions } from './action-call';
@@ -121,7 +122,7 @@ export class EarlierRuns {
 
   private async report(ticket: Ticket, end: TicketEnd, options: CallOptions): Promise<Ticket> {
     try {
-      return await this.tickets.finish(ticket.id, end, options);
+      return await this.tickets.finish(ticket.id, endOf(end), options);
     } catch (thrown) {
       if (!hasCode(thrown, 'WRONG_STATE')) throw thrown;
       return (thrown as StateError).ticket ?? ticket;

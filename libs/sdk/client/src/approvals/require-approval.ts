@@ -4,6 +4,7 @@ import type { ActionCall, ActionOptions, Caller } from '../actions/action-call';
 import { insideTicket } from '../actions/earlier-runs';
 import { approveAction, runAction } from '../actions/run-action';
 import { storeExecutor } from '../actions/store-executor';
+import { checkSurplus } from '../options/check-options';
 import { underAny } from '../swarm/waiting';
 import { requireResult } from '../tickets/ended-ticket';
 import { fileStore } from '../tickets/file-store';
@@ -169,7 +170,9 @@ export function requireApproval<Arguments extends unknown[], Result>(
   fn: (...args: Arguments) => Result | PromiseLike<Result>,
   // The indexed type makes TypeScript infer the arguments from `fn` alone. `NoInfer` would need TypeScript 5.4.
   options: [RequireApprovalOptions<Arguments, Result>][Arguments extends unknown ? 0 : never] = {},
+  ...surplus: []
 ): ProtectedFunction<Arguments, Result> {
+  checkSurplus('requireApproval', surplus);
   if (typeof fn !== 'function' || (isGeneratorFunction as (value: unknown) => boolean)(fn))
     throw new TypeError('the first argument must be a function that returns a value or a promise, and not a generator');
   if (options.kind !== undefined) return protect(fn, options, undefined);

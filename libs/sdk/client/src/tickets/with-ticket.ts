@@ -16,6 +16,7 @@ import { type EndRecord, StoreAccess, storeFailed, type StoreWaitOptions } from 
 import { StoreUpkeep } from './store-upkeep';
 import { argumentsText, actionDigest } from './action-digest';
 import type { SwarmTickets } from './swarm-tickets';
+import { endOf } from './ticket-end';
 import { type TicketId, ticketIdOf } from './ticket-id';
 import { EffectError, KEY_TAKEN, type Marker, type StoredOutcome, type TicketStore } from './ticket-store';
 import type { StoredResultOptions, TicketedResult, TicketEnd, TicketStart } from './types';
@@ -303,7 +304,7 @@ class Attempt<Arguments, Result, Transaction> {
   private async finish(known: Ticket, end: TicketEnd, result?: Result): Promise<Ticket> {
     try {
       // Do not pass the caller's signal: the outcome must be reported even if the caller has aborted.
-      return await this.tickets.finish(known.id, end, { timeoutMs: this.access.options.timeoutMs });
+      return await this.tickets.finish(known.id, endOf(end), { timeoutMs: this.access.options.timeoutMs });
     } catch (thrown) {
       const why = errorMessage(thrown);
       const now = thrown instanceof StateError ? await this.ticketAfter(thrown, known) : undefined;
