@@ -124,7 +124,7 @@ export async function testSwarm(...surplus: []): Promise<TestSwarm> {
       const approvers = [{ id: idOf(approverKey), name: 'approver' }];
       const others = clientIds.filter((id) => terms.approvers?.some((each) => each.id === id) !== true);
       const defaults = { name: kind, kinds: [kind], requesters: others, executors: others, approvers, rule: 1 };
-      await operator.tickets.setPolicy({ ...defaults, ...terms });
+      await operator.tickets.setPolicy({ ...defaults, ...terms }, { replace: true });
     }),
     pendingTicket: exactly('pendingTicket', 1, pendingTicket),
     approve: exactly('approve', 1, (ticket) => clientOf(approverKey).tickets.vote(ticket, true)),

@@ -56,7 +56,7 @@ def operators():
     for prefix in "abcde":
         first.app("shared").calls.fill(prefix)
     for each in (first, second):
-        failure(lambda swarm: swarm.apps.deploy("shared", f"{code} ", callers=[], lone_pause=True), each)
+        failure(lambda swarm: swarm.apps.deploy("shared", f"{code} ", callers=[], quota_bytes=1_000_000, lone_pause=True), each)
     return {
         "version": deployed["version"],
         "paused": first.apps.pause("shared")["status"],

@@ -157,6 +157,13 @@ export const CONTEXTS = [
     killers: [test('cli/state/server-identity')],
   },
   {
+    name: 'omission-weakens-policy',
+    section: '20.16',
+    rule: 'A client weakens no policy through omission, unless its caller replaces the policy.',
+    patches: [patch('client/tickets/swarm-tickets', 'options.replace !== true', 'false')],
+    killers: [test('cli/commands/tickets/weakened-policies', 'keeps its budget')],
+  },
+  {
     name: 'git-ignores-a-project',
     section: '20.15',
     rule: "Only a directory without the user's files is ignored as a whole.",

@@ -92,7 +92,7 @@ export async function updatePolicy(
     if (canonicalJson(after) === canonicalJson(restated(before))) return before;
     await review?.(before, after);
     try {
-      return await tickets.setPolicy(after, { ...options, ifVersion: before.version });
+      return await tickets.setPolicy(after, { ...options, ifVersion: before.version, replace: true });
     } catch (thrown) {
       if (!(thrown instanceof StateError) || thrown.code !== 'CONFLICT' || attempt === ATTEMPTS_MAX) throw thrown;
       const newest = await tickets.policy(name, options);

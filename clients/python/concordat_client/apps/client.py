@@ -7,12 +7,14 @@ from collections.abc import Callable, Sequence
 from typing import Literal, cast
 
 from ..protocol_version import ProtocolFeature
+from ..state.errors import StateError, refusal
 from ..state.requests import TIMEOUT_SECONDS
 from ..state.session import Session
 from .answers import AppDetails, AppSummary
 from .requests import checked_name, run
 
 SANDBOX_1_CODE_BYTES = 128 * 1024
+DEFAULT_QUOTA_BYTES = 16 * 1024 * 1024
 
 
 class Apps:
@@ -33,7 +35,7 @@ class Apps:
         readers: Literal["anybody"] | Sequence[str] | None = None,
         quota_bytes: int | None = None,
         sandbox: Literal[1, 2] | None = None,
-        lone_pause: bool = False,
+        lone_pause: bool | None = None,
         timeout: float = TIMEOUT_SECONDS,
     ) -> AppSummary:
         """Deploys the text of one ES module, or replaces an application's code and all its terms. Its data stays.
@@ -41,13 +43,16 @@ class Apps:
         `callers` are the ids of the clients that may run calls. `readers` are the restricted clients that may read
         the data, by default none. `quota_bytes` limits the data, by default to 16 MiB. `sandbox` is the version of
         the sandbox, and needs protocol 5. By default it stays, and a new application gets version 2.
-        `lone_pause` lets one operator pause the application alone, and needs protocol 5.
+        `lone_pause` lets one operator pause the application alone, and needs protocol 5. Raises StateError
+        CHANGE_REFUSED if omitting `quota_bytes` would raise the quota, or omitting `lone_pause` would end that right.
         """
         if sandbox is not None or len(str(code).encode(errors="replace")) > SANDBOX_1_CODE_BYTES:
             feature: ProtocolFeature = "large_code" if sandbox is None else "sandbox_versions"
             self._session().require_protocol(feature, "`sandbox` and more than 128 KiB of code", timeout)
         terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes, "sandbox": sandbox}
-        if lone_pause is not False:
+        if quota_bytes is None or lone_pause is None:
+            self._refuse_weakening(name, quota_bytes, lone_pause, timeout)
+        if lone_pause is not None and lone_pause is not False:
             return self._repair("deploy_app", name, timeout, code=code, lone_pause=lone_pause, **terms)
         result = run(self._session(), "deploy_app", timeout, app=checked_name("app", name), code=code, **terms)
         return cast(AppSummary, result["app"])
@@ -86,6 +91,22 @@ class Apps:
     def get(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppDetails:
         """Returns an application with its code and permissions. Raises StateError UNKNOWN_APP."""
         return cast(AppDetails, run(self._session(), "get_app", timeout, app=checked_name("app", name))["app"])
+
+    def _refuse_weakening(self, name: str, quota_bytes: int | None, lone_pause: bool | None, timeout: float) -> None:
+        try:
+            before = self.get(name, timeout=timeout)
+        except StateError as error:
+            if error.code == "UNKNOWN_APP":
+                return
+            raise
+        omitted = []
+        if quota_bytes is None and before["quota_bytes"] < DEFAULT_QUOTA_BYTES:
+            omitted.append(f"quota_bytes={before['quota_bytes']}")
+        if lone_pause is None and before.get("lone_pause"):
+            omitted.append("lone_pause=True")
+        if omitted:
+            problem = f"nothing was deployed, because {name} would lose these omitted terms: {', '.join(omitted)}"
+            raise refusal("CHANGE_REFUSED", f"{problem}. Pass them, or their new values")
 
     def _repair(self, op: str, name: str, timeout: float, /, **fields: object) -> AppSummary:
         app = checked_name("app", name)

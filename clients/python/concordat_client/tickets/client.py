@@ -44,6 +44,7 @@ from .arguments import (
 )
 from .changes import changes_after
 from .large_arguments import INLINE_BYTES_MAX, ask_with_arguments, read_arguments
+from .policy_omissions import check_omissions
 from .policy_rules import check_cost_not_needed, with_remember_ms
 from .rejections import earlier_rejections
 from .ticket_wait import TicketWait
@@ -425,10 +426,11 @@ class Tickets:
         known = ticket if isinstance(ticket, Mapping) else self.get(ticket, timeout=timeout)
         return self._session().read_receipt(id_of(known, "revision"), known["revision"], timeout)
 
-    def set_policy(self, terms: Json, *, timeout: float = TIMEOUT_SECONDS) -> Policy:
+    def set_policy(self, terms: Json, *, replace: bool = False, timeout: float = TIMEOUT_SECONDS) -> Policy:
         """Creates or updates a policy from its JSON fields, and returns it. Requires an operator key.
 
-        Changed terms create a new version of the policy.
+        Changed terms create a new version of the policy. Raises StateError CHANGE_REFUSED if an omitted term, such as
+        `budget`, would weaken the policy, unless `replace` is true.
 
         Example:
             operator.tickets.set_policy({
@@ -447,6 +449,8 @@ class Tickets:
             self._session().require_protocol("key_records", "policies with remember_ms or shrink_early", timeout)
         for feature, subject in _features_of(terms):
             self._session().require_protocol(feature, subject, timeout)
+        if replace is not True and isinstance(terms.get("name"), str):
+            check_omissions(lambda: self.policy(terms["name"], timeout=timeout), terms)
         return cast(Policy, self._run("set_policy", timeout, **{**terms, "version": None})["policy"])
 
     def set_budget(

@@ -200,6 +200,7 @@ export { TicketsOfKey } from './tickets/tickets-of-key';
 export { defaultPoolShare } from './clients/shares';
 export { limitingHolder, shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults, rememberMsOf, withRememberMs } from './tickets/policy-defaults';
+export { omissionMessage, weakeningOmissions } from './tickets/policy-omissions';
 export { missingCost } from './tickets/required-cost';
 export { assertionProblem } from './passkeys/assertion';
 export { voteChallenge } from './passkeys/challenge';

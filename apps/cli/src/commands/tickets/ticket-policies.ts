@@ -23,6 +23,7 @@ import { PERIOD_FLAGS, type PeriodFlags, periodOptions, withPeriods } from '../.
 import { readTerms, ruleOf } from '../../ticket/policy-input';
 import { existingPolicy, type PolicySwarm, printPolicy, warnOfUnmetRules } from '../../ticket/policy-reads';
 import { policyDifferences, ruleTexts } from '../../ticket/policy-text';
+import { refuseWeakening } from '../../ticket/weakening-flags';
 import { CLIENT_FORMS, ClientArguments } from '../../clients/client-arguments';
 import { namesIn } from '../../clients/shown-names';
 import { registerPolicyUpdate } from './ticket-policy-update';
@@ -40,7 +41,9 @@ interface PolicyFlags extends CostFlags, PeriodFlags {
   readonly haltAfter?: number;
 }
 
-type SetOptions = StateOptions & PolicyFlags;
+interface SetOptions extends StateOptions, PolicyFlags {
+  readonly replace?: boolean;
+}
 
 interface ShowOptions extends StateOptions {
   readonly at?: number;
@@ -53,7 +56,7 @@ const FLAGS: readonly (keyof PolicyFlags)[] = [
   ...PERIOD_FLAGS,
 ];
 
-const HELP = `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\n${KEYS_HELP}\nThis command replaces the whole policy, so omitted settings return to their defaults. \`concordat ticket policy update\` keeps them.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
+const HELP = `\nA client is ${CLIENT_FORMS}. Repeat a flag for each kind or client.\n${KEYS_HELP}\nOmitted settings return to their defaults. If that would weaken an existing policy, the command fails. \`concordat ticket policy update\` keeps them.\nTo set weights or caps, use a JSON file in the format of \`concordat ticket policy show --json\`.`;
 
 /** Registers `concordat ticket policy set`, `update`, `list` and `show`. */
 export function registerTicketPolicies(ticket: Command, session: Session): void {
@@ -88,6 +91,7 @@ export function registerTicketPolicies(ticket: Command, session: Session): void 
       'halt all tickets of a kind after this many of them have failed in a row (default: never)',
       count,
     )
+    .option('--replace', 'replace an existing policy even if an omitted setting weakens it')
     .addHelpText('after', HELP);
   operatorOptions(keyOption(costOptions(periodOptions(setting, { hasDefaults: true })))).action(
     session.action((text: string, options: SetOptions) => set(text, options, session)),
@@ -173,9 +177,11 @@ async function set(text: string, options: SetOptions, session: Session): Promise
       const before = await existingPolicy(swarm.tickets, terms.name, limits);
       const approvers = terms.approvers && withEarlierIds(terms.approvers, before?.approvers ?? []);
       const signed = { ...terms, ...(approvers && { approvers }) };
+      if (before !== undefined && options.replace !== true) refuseWeakening(before, signed, given, hasFlags);
       await reviewKeys(swarm, { before, after: policyWithDefaults(signed, 0) }, keys, options, session.output);
       await warnOfResets(swarm, signed, given, before, session);
-      const write = ({ tickets }: PolicySwarm): Promise<Policy> => tickets.setPolicy(signed, limits);
+      const write = ({ tickets }: PolicySwarm): Promise<Policy> =>
+        tickets.setPolicy(signed, { ...limits, replace: true });
       await refuseSecondVariant(swarm, write, keys.clients.me, options.timeoutMs);
       return printPolicy(swarm, await write(swarm), session);
     },

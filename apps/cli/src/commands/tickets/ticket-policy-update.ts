@@ -113,7 +113,7 @@ async function update(name: string, options: UpdateOptions, session: Session): P
       const policy = await updatePolicy(swarm.tickets, name, { ...edit, keys }, limits, async (before, after) => {
         for (const warning of tierWarnings(after)) session.output.warning(warning);
         await reviewKeys(swarm, { before, after }, given, options, session.output);
-        const condition = { ...limits, ifVersion: before.version };
+        const condition = { ...limits, ifVersion: before.version, replace: true };
         await refuseSecondVariant(
           swarm,
           ({ tickets }) => tickets.setPolicy(after, condition),

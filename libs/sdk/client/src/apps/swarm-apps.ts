@@ -9,6 +9,7 @@ import {
 import { checkOptions } from '../options/check-options';
 import { callOptionsOf, order, type Outcome } from '../state/channel';
 import { checkProtocol, type RequestParts, type Requirement } from '../state/protocol-check';
+import { StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { DeployOptions } from './types';
 
@@ -42,7 +43,10 @@ export async function orderOnApps<Op extends StateOperationName>(
 export class SwarmApps {
   constructor(private readonly parts: RequestParts) {}
 
-  /** Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. */
+  /**
+   * Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. Rejects with
+   * `CHANGE_REFUSED` if omitting `quotaBytes` would raise the quota, or omitting `lonePause` would end that right.
+   */
   async deploy(name: string, code: string, options: DeployOptions, ...surplus: []): Promise<AppSummary> {
     checkOptions('apps.deploy', options, surplus);
     // If a JavaScript program omits the options, the error names the missing `callers`.
@@ -53,7 +57,26 @@ export class SwarmApps {
     const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes, sandbox } as const;
     const pauseTerm = lonePause === false ? undefined : lonePause;
     if (pauseTerm !== undefined) await checkProtocol(this.parts, APP_REPAIRS, limits);
+    if (quotaBytes === undefined || lonePause === undefined) await this.refuseWeakening(name, { ...options });
     return (await orderOnApps(this.parts, { ...request, lone_pause: pauseTerm }, limits)).app;
+  }
+
+  private async refuseWeakening(name: string, options: DeployOptions): Promise<void> {
+    const before = await this.get(name, callOptionsOf(options)).catch((thrown: unknown) => {
+      if (thrown instanceof StateError && thrown.code === 'UNKNOWN_APP') return undefined;
+      throw thrown;
+    });
+    if (before === undefined) return;
+    const raisesQuota = options.quotaBytes === undefined && before.quota_bytes < APP_BOUNDS.defaultQuotaBytes;
+    const omitted = [
+      ...(raisesQuota ? [`quotaBytes: ${before.quota_bytes}`] : []),
+      ...(options.lonePause === undefined && before.lone_pause === true ? ['lonePause: true'] : []),
+    ];
+    if (omitted.length > 0)
+      throw new StateError(
+        'CHANGE_REFUSED',
+        `nothing was deployed, because ${name} would lose these omitted terms: ${omitted.join(', ')}. Pass them, or their new values`,
+      );
   }
 
   /**

@@ -91,7 +91,7 @@ export const OPTIONS = {
   'tickets.start': CALL,
   'tickets.finish': CALL,
   'tickets.receipt': CALL,
-  'tickets.setPolicy': [...CALL, 'ifVersion'],
+  'tickets.setPolicy': [...CALL, 'ifVersion', 'replace'],
   'tickets.setBudget': [...CALL, 'windowMs'],
   'tickets.restartBudget': CALL,
   'tickets.halt': [...CALL, 'reason'],

@@ -66,7 +66,12 @@ export async function testApp<Module extends AppModule = UntypedModule>(
       ): Promise<TestApp<Next>> {
         checkCode(next);
         checkOptions('testApp.deploy', terms, surplus);
-        const all = { ...terms, quotaBytes: terms.quotaBytes ?? quotaBytes, callers: 'anybody' } as const;
+        const all = {
+          ...terms,
+          quotaBytes: terms.quotaBytes ?? quotaBytes,
+          lonePause: false,
+          callers: 'anybody',
+        } as const;
         quotaBytes = (await new SwarmApps(parts).deploy(name, next, all)).quota_bytes;
         return appFor(caller);
       },

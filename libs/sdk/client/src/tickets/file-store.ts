@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { appendFile, readdir, readFile, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { discardFile, makeFileAsync, makeFolder, readTrimmed } from '@concordat/files';
+import { discardFile, keepOutOfGit, makeFileAsync, makeFolder, readTrimmed } from '@concordat/files';
 import { checkSurplus } from '../options/check-options';
 import { SwarmError } from '../swarm/errors';
 import { pause } from '../swarm/waiting';
@@ -13,6 +13,9 @@ import { createRunMarker, isRunning } from './run-marker';
 import { KEY_TAKEN, type StoredOutcome, STALE_FENCE, type StoredGrant, type TicketStore } from './ticket-store';
 
 /** The interval at which a call checks whether a concurrent call for the same ticket has ended. */
+/** What a store's directory contains, also as the store of the MCP proxy. */
+const STORE_NAMES =
+  /^(store-id|secret|markers|due|calls|fence-.*|scan-\w+|\w+-\d+\.(begun|json)|\w{32}\.last|\.run-.*|\.[\w-]{36})$/;
 const POLL_MS = 50;
 
 /**
@@ -135,6 +138,7 @@ export async function fileStore(path: string, ...surplus: []): Promise<TicketSto
   checkSurplus('fileStore', surplus);
   const folder = resolve(path);
   await makeFolder(folder);
+  keepOutOfGit(folder, [], STORE_NAMES);
   const idFile = join(folder, 'store-id');
   // Open an existing store without writing, so that this also works on a full disk.
   if ((await readTrimmed(idFile)) === undefined) await makeFileAsync(idFile, randomUUID());

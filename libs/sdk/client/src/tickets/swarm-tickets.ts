@@ -13,6 +13,7 @@ import {
   type Halt,
   type HaltScope,
   missingCost,
+  omissionMessage,
   type Policy,
   type PolicyTerms,
   resultDigest,
@@ -21,6 +22,7 @@ import {
   type TicketBudget,
   type TicketFilter,
   type TicketOutcomes,
+  weakeningOmissions,
   withRememberMs,
 } from '@concordat/shared-state';
 import type { LoopParts } from '../actions/loop-client';
@@ -29,7 +31,7 @@ import { checkObject, checkOptions } from '../options/check-options';
 import { callOptionsOf, type Channel, order } from '../state/channel';
 import { checkProtocol } from '../state/protocol-check';
 import { RunningWork } from '../state/running-work';
-import { checkedRequest, checkRevision, invalid, stateErrorOf } from '../state/state-error';
+import { checkedRequest, checkRevision, invalid, StateError, stateErrorOf } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText, checkAction } from './action-digest';
 import { awaitApproval } from './await-approval';
@@ -421,6 +423,7 @@ export class SwarmTickets {
 
   /**
    * Creates or updates a policy, and resolves with it. Changed terms create a new version. Requires an operator key.
+   * Rejects with `CHANGE_REFUSED` if an omitted term, such as `budget`, would weaken the policy, unless `replace` is set.
    *
    * @example
    * ```ts
@@ -452,8 +455,20 @@ export class SwarmTickets {
         'changing a policy without replacing concurrent changes',
         options,
       );
+    if (options.replace !== true) await this.refuseWeakening(terms, callOptionsOf(options));
     return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))
       .policy;
+  }
+
+  private async refuseWeakening(terms: PolicyTerms, options: CallOptions): Promise<void> {
+    const before = await this.policy(terms.name, options).catch((thrown: unknown) => {
+      if (thrown instanceof StateError && thrown.code === 'NO_POLICY') return undefined;
+      throw thrown;
+    });
+    const omitted = before === undefined ? [] : weakeningOmissions(before, terms);
+    if (before === undefined || omitted.length === 0) return;
+    const remedy = 'change the result of tickets.policy(name), or pass { replace: true }';
+    throw new StateError('CHANGE_REFUSED', omissionMessage(before, omitted, remedy));
   }
 
   /**

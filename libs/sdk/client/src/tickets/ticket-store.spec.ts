@@ -60,7 +60,7 @@ describe('the file store that records executed tickets', () => {
 
   it('leaves no temporary files, and makes the result file accessible only to its owner', async () => {
     await (await fileStore(folder)).once({ ticket: 't' }, work);
-    expect(readdirSync(folder).sort()).toEqual(['store-id', 't.begun', 't.json']);
+    expect(readdirSync(folder).sort()).toEqual(['.gitignore', 'store-id', 't.begun', 't.json']);
     expect(statSync(join(folder, 't.json')).mode & 0o077).toBe(0);
   });
 

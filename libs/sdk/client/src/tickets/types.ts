@@ -130,6 +130,8 @@ export type HaltTarget = { readonly kind: string } | { readonly agent: string } 
 export interface SetPolicyOptions extends CallOptions {
   /** Rejects a change with `CONFLICT` unless the policy has this version. 0 means no policy. Needs protocol 4. */
   readonly ifVersion?: number | undefined;
+  /** Lets omitted terms return to their defaults, even if that weakens the policy. Default: false. */
+  readonly replace?: boolean | undefined;
 }
 
 /** The option of every function that stores the result of an effect. */
