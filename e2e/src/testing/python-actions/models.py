@@ -38,28 +38,28 @@ class Link:
 
 
 class Private(BaseModel):
-    _token: str = "hunter2"
+    _token: str = "tok_1"
 
 
 class Excluded(BaseModel):
-    token: str = Field("hunter2", exclude=True)
+    token: str = Field("tok_1", exclude=True)
 
 
 class Unprinted(BaseModel):
-    token: str = Field("hunter2", repr=False)
+    token: str = Field("tok_1", repr=False)
 
 
 class OldPrivate(v1.BaseModel):
-    _token: str = v1.PrivateAttr("hunter2")
+    _token: str = v1.PrivateAttr("tok_1")
 
 
 class OldExcluded(v1.BaseModel):
-    token: str = v1.Field("hunter2", exclude=True)
+    token: str = v1.Field("tok_1", exclude=True)
 
 
 @dataclasses.dataclass
 class ExcludedData:
-    token: str = Field("hunter2", exclude=True)
+    token: str = Field("tok_1", exclude=True)
 
 
 HIDING = Private, Excluded, Unprinted, OldPrivate, OldExcluded, ExcludedData
