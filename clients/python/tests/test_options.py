@@ -114,6 +114,11 @@ class Options(unittest.TestCase):
         protected: Any = concordat_client.require_approval(kind="pay", key="a", cost=0)(lambda: None)
         self.assert_rejected("surplus", protected.with_options, surplus=SECRET)
 
+    def test_a_search_rejects_an_unknown_field_of_its_action(self) -> None:
+        action: Any = {"kind": "pay", "arguments": {}, "resorce": SECRET}
+        self.assert_rejected("action.resorce: unknown field", self.swarm.tickets.equal, action)
+        self.assert_rejected("action.resorce: unknown field", self.swarm.tickets.find, "pay", "a", action=action)
+
     def test_a_value_that_json_would_alter_is_rejected_with_its_path(self) -> None:
         circle: list[object] = []
         circle.append(circle)

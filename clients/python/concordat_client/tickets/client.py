@@ -69,6 +69,9 @@ def _features_of(terms: Mapping[str, Any]) -> Iterator[tuple[ProtocolFeature, st
 def _action_fields(kind: str, action: TicketAction) -> dict[str, object]:
     if not isinstance(action, Mapping) or "arguments" not in action:
         raise refusal("INVALID_FIELD", "action: must be a dictionary with `kind` and `arguments`")
+    # A misspelt `resource` or `salt` would describe another action, so a search would miss this one.
+    for name in action.keys() - {"kind", "key", "arguments", *RequestTerms.__annotations__}:
+        raise refusal("INVALID_FIELD", f"action.{name}: unknown field; the fields are kind, arguments, resource, salt")
     resource = action.get("resource", "")
     digest = action_digest(kind, resource, action["arguments"], action.get("salt"))
     return {"kind": kind, "resource": resource, "digest": digest}
@@ -191,11 +194,12 @@ class Tickets:
         """
         check_identifier("kind", kind)
         check_name("key", key)
+        fields = None if action is None else _action_fields(kind, action)
         ticket: Ticket | None = self._ticket("find_ticket", timeout, kind=kind, key=key)
         # Older protocols reject the fields of an action. A partial ticket shows that the swarm accepts them.
-        if ticket is None or "partial" not in ticket or action is None:
+        if ticket is None or "partial" not in ticket or fields is None:
             return ticket
-        return self._ticket("find_ticket", timeout, key=key, **_action_fields(kind, action))
+        return self._ticket("find_ticket", timeout, key=key, **fields)
 
     def equal(
         self,

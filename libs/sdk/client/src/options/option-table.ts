@@ -104,6 +104,7 @@ export const OPTIONS = {
   // A request and a start also describe their action.
   'an action': [...TICKET_REQUEST, 'store', 'cost'],
   'the start of a ticket': [...ACTION, 'store', 'cost'],
+  'the end of a ticket': ['outcome', 'cost', 'result', 'reason', 'early'],
   'the target of a halt': ['kind', 'agent'],
   withTicket: ['kind', 'store', 'resource', 'cost', 'clockErrorMs', 'reuse', 'storedResult'],
   'a function of withTicket': [...CALL, 'waitMs', 'salt'],

@@ -203,6 +203,7 @@ it.each<[string, (more: object) => unknown]>([
   ['the action of find', (more) => tickets.find('pay', 'a', { action: { arguments: 1, ...more } })],
   ['the action of equal', (more) => tickets.equal({ ...ACTION, ...more })],
   ['a start', (more) => tickets.start(1, { ...ACTION, store: 's', ...more })],
+  ['an end', (more) => tickets.finish(1, { outcome: 'done', ...more })],
   ['a ticket filter', (more) => tickets.list(more)],
   ['the target of a halt', (more) => tickets.halt({ kind: 'pay', ...more })],
   ['a policy', (more) => tickets.setPolicy({ ...POLICY, ...more })],

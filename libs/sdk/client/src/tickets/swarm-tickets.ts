@@ -387,6 +387,7 @@ export class SwarmTickets {
    */
   async finish(id: TicketId, end: TicketEnd, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
     checkOptions('tickets.finish', options, surplus);
+    checkOptions('the end of a ticket', end);
     const { outcome, cost, result, reason } = end;
     const early = end.early === true ? true : undefined;
     if (early) await this.requireProtocol('earlySettlement', 'settling a ticket early', options);
