@@ -17,7 +17,7 @@ const cancelStart = (swarm: SwarmSource, id: number, store: string, timeoutMs: n
 export const startExecutor = (
   swarm: SwarmSource,
   tickets: SwarmTickets,
-  action: TicketAction,
+  { kind, resource, arguments: args, salt }: TicketAction,
   attempt: string,
 ): Executor<undefined> => ({
   async run({ id }, { timeoutMs, signal }) {
@@ -25,7 +25,8 @@ export const startExecutor = (
     // value, only one request can start the ticket.
     const store = `${attempt}-${randomBytes(12).toString('hex')}`;
     const askedAt = now();
-    const started = await tickets.start(id, { ...action, store }, { timeoutMs, signal }).catch((thrown: unknown) => {
+    const start = { kind, resource, arguments: args, salt, store };
+    const started = await tickets.start(id, start, { timeoutMs, signal }).catch((thrown: unknown) => {
       // The denial does not wait for this cleanup. If the cleanup also fails, the ticket later becomes `unsure`.
       if (!(thrown instanceof StateError) || thrown.ticket === undefined)
         cancelStart(swarm, id, store, timeoutMs).catch(() => undefined);
