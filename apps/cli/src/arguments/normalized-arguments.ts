@@ -1,5 +1,7 @@
 import { normalizePath, normalizeText } from '@concordat/service/given';
+import { usageError } from '@concordat/tooling';
 import { type Argument, type Command, InvalidArgumentError, type Option } from 'commander';
+import { rejectIgnoredOptions } from './ignored-options';
 
 /**
  * The placeholders of arguments and options that take free text, such as `text` in `<text>`. The values of these
@@ -30,17 +32,30 @@ function addNormalizer(of: Option | Argument, placeholder: string): void {
   if (placeholder === '' || FREE.has(placeholder) || isList) return;
   of.argParser((raw: string, earlier: unknown) => {
     const text = normalize(placeholder, raw);
-    return parseArg === undefined ? text : parseArg(text, earlier);
+    try {
+      return parseArg === undefined ? text : parseArg(text, earlier);
+    } catch (thrown) {
+      // Commander's message would quote the address with its password.
+      if (!(thrown instanceof InvalidArgumentError) || !/:.*@/s.test(raw)) throw thrown;
+      throw usageError(`the value of ${'long' in of ? String(of.long) : placeholder} is invalid. ${thrown.message}`, {
+        cause: thrown,
+      });
+    }
   });
 }
 
-/**
- * Makes a command and its subcommands normalize file names, addresses, names and numbers. Scripts often pass on
- * carriage returns and quotation marks from the files that they read.
- */
-export function normalizeArguments(command: Command): void {
+function addNormalizers(command: Command): void {
   for (const option of command.options) addNormalizer(option, placeholderOf(option));
   for (const argument of command.registeredArguments)
     if (argument.name() !== STATE_KEY) addNormalizer(argument, argument.name());
-  for (const below of command.commands) normalizeArguments(below);
+  for (const below of command.commands) addNormalizers(below);
+}
+
+/**
+ * Makes all commands normalize file names, addresses, names and numbers, and then reject the options that they would
+ * ignore. Scripts often pass on carriage returns and quotation marks from the files that they read.
+ */
+export function normalizeArguments(program: Command): void {
+  addNormalizers(program);
+  rejectIgnoredOptions(program);
 }
