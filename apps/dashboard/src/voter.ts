@@ -43,6 +43,9 @@ function linkThrough(askServer: AskServer): Link {
   };
 }
 
+const digestOf = ({ kind, resource, arguments: args, salt }: ShownAction): string =>
+  actionDigest({ kind, resource, arguments: args, salt });
+
 /**
  * Returns the reason why the user must not vote on the displayed action, or undefined if it matches the ticket's
  * digest.
@@ -50,7 +53,7 @@ function linkThrough(askServer: AskServer): Link {
 export function problemWith(action: ShownAction, digest: string): string | undefined {
   if (action.arguments === undefined) return 'The arguments are not valid JSON.';
   try {
-    return actionDigest(action) === digest
+    return digestOf(action) === digest
       ? undefined
       : "This is not the requested action: it does not match the ticket's digest.";
   } catch (thrown) {
@@ -65,7 +68,7 @@ export function problemWith(action: ShownAction, digest: string): string | undef
  */
 export const covered = (action: ShownAction): Pick<Ticket, 'id' | 'digest' | 'cost_max'> => ({
   id: action.id,
-  digest: actionDigest(action),
+  digest: digestOf(action),
   cost_max: action.costMax,
 });
 

@@ -8,7 +8,7 @@ export const TICKET_PAGE = [
     rule: 'The live page signs the digest of the action that it displays, not the digest that the server sent.',
     patches: [
       patch('dashboard/model/shown-action', 'return { id, kind,', 'return { digest: ticket.digest, id, kind,'),
-      patch('dashboard/voter', 'digest: actionDigest(action),', 'digest: action.digest,'),
+      patch('dashboard/voter', 'digest: digestOf(action),', 'digest: action.digest,'),
     ],
     killers: [test('dashboard/voter')],
   },
