@@ -75,7 +75,7 @@ describe('the commands, with admitted clients and two operators', () => {
     writeFileSync(at('pay'), JSON.stringify({ name: 'pay', kinds: ['pay'], rule: 1, ...clients }));
     expect(await byTwo('ticket policy set', at('pay'))).toContain('adds the approver node-0/alice, weight 2');
     expect(JSON.parse(await shown('ticket policy show pay --json'))).toMatchObject({ requesters: [agent] });
-    const { err } = await run('ticket policy set pay --approver node-0/alice --out', at('draft'));
+    const { err } = await run('ticket policy set pay --approver node-0/alice --replace --out', at('draft'));
     expect(err).toMatch(
       /removes the requester node-0\/agent.*alice, weight 2.*rule from 1 to majority.*executor node-0\/agent/,
     );

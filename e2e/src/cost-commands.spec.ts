@@ -53,7 +53,8 @@ describe('the commands, with a policy that takes the cost from the arguments', (
       ...JSON.parse(saved),
       version: 5,
     });
-    expect((await ticket('policy set pay --rule 0')).err).toMatch(
+    expect((await ticket('policy set pay --rule 0')).err).toContain('--cost-from, --up-to, --unit');
+    expect((await ticket('policy set pay --rule 0 --replace')).err).toMatch(
       /cost_from from \/cents to none; removes the tier up to 50.00 EUR.*unit from EUR/,
     );
   });

@@ -15,7 +15,7 @@ const SECTIONS = ['1', '2', '3', '4', '5', '6', '7', '8', '9', '10', '11', '12']
 /**
  * The specification sections that simulated runs rarely test: signatures, evidence, portable certificates, guards'
  * notes, snapshot files and successions, the check before a change, the API and the broker, stored keys, tickets, operators' changes and clients,
- * and the command's output files. The assertions of 6.6 fail only after another bug.
+ * and client programs. The assertions of 6.6 fail only after another bug.
  */
 const BESIDE_SCHEDULES = [
   '0',
@@ -34,7 +34,7 @@ const BESIDE_SCHEDULES = [
   '17',
   '18',
   '19',
-  '20.13',
+  '20',
 ];
 
 describe('a source patch', () => {
