@@ -28,6 +28,11 @@ describe("the client's NATS transport", () => {
     );
   const ask = (members: NatsLink): Promise<unknown> => members.ask('health', {}, options).catch(() => 'no answer');
 
+  it("accepts the options that only the client's own calls set", async () => {
+    const answer = link(() => true).ask('health', {}, { ...options, spread: () => true });
+    await expect(answer).resolves.toEqual({ fine: true });
+  });
+
   it('keeps using the subject shared by all members while it gets responses, even 404 errors', async () => {
     const members = link(() => false, 404);
     await ask(members);

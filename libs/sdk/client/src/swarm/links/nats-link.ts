@@ -180,7 +180,8 @@ export class NatsLink implements SwarmLink {
     onSend?.(node);
     if (route.raw !== 'envelope')
       return askMembers(bus, swarm, parseAnswer)(endpoint, question, {
-        ...options,
+        timeoutMs: options.timeoutMs,
+        ...(options.headers && { headers: options.headers }),
         ...(node === undefined ? {} : { node }),
       });
     const { envelope, wait, certificate } = question;
