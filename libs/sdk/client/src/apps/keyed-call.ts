@@ -51,7 +51,7 @@ export async function callWithKey(
       'requires a stored signing key, because the next connection would execute the call again. Pass `keyFile` or `privateKey` to `connect`, or a `context` that has a key. `concordat setup key FILE` creates a key file',
     );
   await checkProtocol(parts, IDEMPOTENCY_KEYS, options);
-  const limits = callLimitsOf(options);
+  const limits = callLimitsOf(options, channel);
   if (channel.id === undefined) await checkOneParty(channel, limits);
   let doubt: unknown;
   // Signed calls share an envelope only if their timeouts are equal.

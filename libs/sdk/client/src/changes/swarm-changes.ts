@@ -143,7 +143,7 @@ export class SwarmChanges {
     checkOptions('changes.submit', options, surplus);
     await this.checkProtocol(options);
     const { change } = checkedRequest({ ...approval, op: 'approve_change' }) as ChangeApproval;
-    const limits = callLimitsOf(options);
+    const limits = callLimitsOf(options, this.parts.channel);
     const warning = isTableChange(change) ? await this.checkQuorum(change, options.force === true, limits) : null;
     const outcome = await submitApproval(this.parts.channel, approval, limits);
     return warning === null ? outcome : { ...outcome, warning };

@@ -3,7 +3,16 @@ const LINK = [...CALL, 'headers'] as const;
 const PROPOSE = [...CALL, 'category', 'priority', 'metadata'] as const;
 const LOCK = [...CALL, 'ttlMs', 'waitMs', 'value'] as const;
 const APPROVAL_WAIT = [...CALL, 'waitMs', 'onWaiting'] as const;
-const BROWSER_CONNECT = ['servers', 'genesis', 'unverified', 'pin', 'privateKey', 'clientId', 'token'] as const;
+const BROWSER_CONNECT = [
+  'servers',
+  'genesis',
+  'unverified',
+  'pin',
+  'privateKey',
+  'clientId',
+  'token',
+  'timeoutMs',
+] as const;
 
 const ACTION = ['kind', 'resource', 'arguments', 'salt'] as const;
 const TICKET_REQUEST = [...ACTION, 'key', 'purpose', 'costMax', 'lifeMs', 'again'] as const;

@@ -22,6 +22,8 @@ export interface Channel {
    */
   readonly id: string | undefined;
   readonly members: Members;
+  /** The timeout of a call that sets none, if the connection has its own. */
+  readonly timeoutMs?: number | undefined;
   /**
    * The maximum interval between lease renewals, in milliseconds. It is a third of the idle time after which members
    * may drop this client from their table of active clients. Absent if the client has no signing key.
@@ -59,17 +61,20 @@ export interface Channel {
 export const callOptionsOf = ({ timeoutMs, signal }: CallOptions): CallOptions => ({ timeoutMs, signal });
 
 /** Returns the limits of a call that starts now. Throws a RangeError for an invalid timeout. */
-export const callLimitsOf = ({ timeoutMs = TIMEOUT_MS, signal }: CallOptions): CallLimits => ({
-  timeoutMs: timerMs(timeoutMs),
+export const callLimitsOf = (
+  { timeoutMs, signal }: CallOptions,
+  connection?: Pick<Channel, 'timeoutMs'>,
+): CallLimits => ({
+  timeoutMs: timerMs(timeoutMs === undefined ? (connection?.timeoutMs ?? TIMEOUT_MS) : timeoutMs),
   startMs: performance.now(),
   signal,
 });
 
 /** Validates a request and executes it. */
 export async function order<Op extends StateOperationName>(
-  channel: Pick<Channel, 'execute'>,
+  channel: Pick<Channel, 'execute' | 'timeoutMs'>,
   request: { readonly op: Op } & Readonly<Record<string, unknown>>,
   options: CallOptions,
 ): Promise<Outcome<Op>> {
-  return (await channel.execute(checkedRequest(request), callLimitsOf(options))) as Outcome<Op>;
+  return (await channel.execute(checkedRequest(request), callLimitsOf(options, channel))) as Outcome<Op>;
 }

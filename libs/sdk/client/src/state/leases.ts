@@ -67,7 +67,7 @@ export class Leases {
    * requests a new one.
    */
   async grant(ttlMs: number, options: CallOptions): Promise<HeldLease> {
-    const limits = callLimitsOf(options);
+    const limits = callLimitsOf(options, this.channel);
     for (let { timeoutMs } = limits; timeoutMs > 0; timeoutMs = inSteps(leftMs(limits))) {
       const askedAt = now();
       const granted = await order(this.channel, { op: 'grant', ...this.termsOf(ttlMs) }, { ...options, timeoutMs });

@@ -13,7 +13,7 @@ export interface Requirement {
 
 /** The parts of a client that execute a request. `checks` is absent if the client has no genesis. */
 export interface RequestParts {
-  readonly channel: Pick<Channel, 'execute' | 'confirmEpoch'>;
+  readonly channel: Pick<Channel, 'execute' | 'confirmEpoch' | 'timeoutMs'>;
   readonly checks?: { readonly proofs: Proofs } | undefined;
 }
 
@@ -25,7 +25,7 @@ export async function hasFeature(
 ): Promise<boolean> {
   const isSupported = (): boolean => checks === undefined || supports(checks.proofs.epochs.newest.table, feature);
   if (isSupported()) return true;
-  await channel.confirmEpoch?.(callLimitsOf(options));
+  await channel.confirmEpoch?.(callLimitsOf(options, channel));
   if (isSupported()) return true;
   // The confirmation may be older than an upgrade. The response to a read names the current epoch.
   await order(channel, { op: 'get', key: '~epoch' }, options);

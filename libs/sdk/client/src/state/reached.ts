@@ -67,7 +67,7 @@ export class RevisionCheck {
    * `revision`. The swarm's current revision is checked only if `work` is slow or a member returns FUTURE_REVISION.
    */
   around<T>(revision: number, options: CallOptions, work: (limits: CallLimits) => Promise<T>): Promise<T> {
-    const limits = callLimitsOf(options);
+    const limits = callLimitsOf(options, this.channel);
     return this.run(revision, options.signal, async (signal, suspect) => {
       const timer = setTimeout(suspect, TRY_MS);
       try {

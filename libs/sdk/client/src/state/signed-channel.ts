@@ -157,7 +157,10 @@ export class SignedChannel implements Channel {
   private reserved: Lane | undefined;
   private diskFullAtMs = -Infinity;
 
-  constructor(private readonly parts: SignedParts) {
+  constructor(
+    private readonly parts: SignedParts,
+    readonly timeoutMs?: number,
+  ) {
     const { link, trust, proofs, closed } = parts;
     const keyId = clientId(trust.primitives.hash, trust.signer.publicKey);
     this.id = trust.clientId ?? keyId;

@@ -233,7 +233,7 @@ export class SwarmState {
     checkOptions('state.changes', options, surplus);
     checkedRequest({ op: 'list', prefix });
     checkRevision('after', after);
-    return pageAfter(this.channel, { of: 'keys', prefix, after }, callLimitsOf(options));
+    return pageAfter(this.channel, { of: 'keys', prefix, after }, callLimitsOf(options, this.channel));
   }
 
   /**
@@ -448,7 +448,7 @@ export class SwarmState {
     try {
       return await new RevisionCheck(this.channel).withFailover(
         atLeast,
-        { ...callLimitsOf(options), race: UNVERIFIED },
+        { ...callLimitsOf(options, this.channel), race: UNVERIFIED },
         async (asking) => {
           const answer = await ask(asking);
           if (answer.revision >= atLeast) return answer;

@@ -4,7 +4,7 @@ import type { AsyncDisposal } from '../swarm/disposal';
 
 /** The options that every call accepts. */
 export interface CallOptions {
-  /** The timeout in milliseconds. Default: 30,000. */
+  /** The timeout in milliseconds. Default: the `timeoutMs` of `connect`, or 30,000. */
   readonly timeoutMs?: number | undefined;
   /** Aborts the wait for the response. A write may still be executed. */
   readonly signal?: AbortSignal | undefined;

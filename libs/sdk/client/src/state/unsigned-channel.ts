@@ -68,6 +68,7 @@ export class UnsignedChannel implements Channel {
   constructor(
     private readonly link: SwarmLink,
     closed: AbortSignal,
+    readonly timeoutMs?: number,
   ) {
     this.members = new Members(link, closed);
   }

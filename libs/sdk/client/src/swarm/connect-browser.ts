@@ -6,6 +6,7 @@ import { HttpLink } from './links/http-link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import { SwarmClient } from './swarm-client';
 import { checkedClientId, checkedGenesis } from './trust';
+import { checkedTimeout } from './waiting';
 
 /** The options of {@link connect} in a browser. */
 export interface BrowserConnectOptions {
@@ -18,6 +19,8 @@ export interface BrowserConnectOptions {
    * nothing, so one faulty member can deceive it.
    */
   readonly unverified?: boolean | undefined;
+  /** Replaces the default of 30,000 for the `timeoutMs` of proposals, and of requests to the shared state. */
+  readonly timeoutMs?: number | undefined;
   /**
    * The oldest epoch whose signatures are accepted, such as `{ epoch: 3 }`. Set it if members' signing keys from
    * earlier epochs were stolen. Requires `genesis`.
@@ -47,10 +50,11 @@ export function connect(options: BrowserConnectOptions, ...surplus: []): SwarmCl
   checkOptions('browser connect', options, surplus);
   const { servers, pin, privateKey, token } = options;
   const clientId = checkedClientId(options);
+  const timeoutMs = checkedTimeout(options);
   const link = new HttpLink(typeof servers === 'string' ? [servers] : servers, openSocket, token);
   if (pin !== undefined) checkedPin(pin);
   const genesis = checkedGenesis(options, "pass `genesis`, the swarm's parsed genesis.json");
-  if (genesis === undefined) return new SwarmClient({ link });
+  if (genesis === undefined) return new SwarmClient({ link, timeoutMs });
   const primitives = portablePrimitives(genesis.table.signatureScheme);
   const signer = portableClientSigner(genesis, privateKey);
   const sessions = {
@@ -60,6 +64,7 @@ export function connect(options: BrowserConnectOptions, ...surplus: []): SwarmCl
   };
   return new SwarmClient({
     link,
+    timeoutMs,
     confirmsAtOnce: true,
     trust: { genesis, pin, primitives, epochStore: browserEpochStore, signer, clientId, ...sessions },
   });

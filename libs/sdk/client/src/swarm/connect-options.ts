@@ -28,6 +28,8 @@ export interface ConnectOptions {
    * nothing, so one faulty member can deceive it.
    */
   readonly unverified?: boolean | undefined;
+  /** Replaces the default of 30,000 for the `timeoutMs` of proposals, and of requests to the shared state. */
+  readonly timeoutMs?: number | undefined;
   /**
    * The oldest epoch whose signatures are accepted, such as `{ epoch: 3 }`. Set it if members' signing keys from
    * earlier epochs were stolen. Requires `genesis`.

@@ -16,6 +16,7 @@ import { NatsLink } from './links/nats-link';
 import { SwarmClient } from './swarm-client';
 import { checkedClientId, checkedGenesis, type Trust } from './trust';
 import { trustOf } from './trust-of';
+import { checkedTimeout } from './waiting';
 
 export type { ConnectOptions };
 
@@ -43,13 +44,14 @@ export async function connect(given: ConnectOptions = {}, ...surplus: []): Promi
   if ([options.servers ?? [], options.members ?? []].flat().length === 0)
     throw new TypeError('servers: at least one is needed');
   checkedClientId(options);
+  const timeoutMs = checkedTimeout(options);
   const genesis = checkedGenesis(
     options,
     "pass `genesis`, the swarm's parsed genesis.json, or a `context` in place of the addresses",
   );
   const trust = genesis && trustOf(genesis, verifierPrimitives(genesis.table.signatureScheme), options);
   const link = await linkOf(options, trust);
-  return new SwarmClient({ link, confirmsAtOnce: true, ...(trust === undefined ? {} : { trust }) });
+  return new SwarmClient({ link, timeoutMs, confirmsAtOnce: true, ...(trust === undefined ? {} : { trust }) });
 }
 
 const socketOpener =

@@ -21,11 +21,16 @@ export interface SignedAccess {
 }
 
 /** Assembles the parts of a client that has a genesis. They stop when `closed` aborts. */
-export function createSignedAccess(link: SwarmLink, trust: Trust, closed: AbortSignal): SignedAccess {
+export function createSignedAccess(
+  link: SwarmLink,
+  trust: Trust,
+  closed: AbortSignal,
+  timeoutMs?: number,
+): SignedAccess {
   const proofs = new Proofs(trust, (after) => call(link, 'list_epochs', { after }, { signal: closed }));
   const submitter = new Submitter(link, trust, proofs);
   const nonces = noncesFrom(Date.now());
-  const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed });
+  const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed }, timeoutMs);
   const stateParts = { channel, closed, checks: { trust, proofs } };
   return { proofs, submitter, nonces, confirmer: channel.confirmer, log: new VerifiedLog(channel, proofs), stateParts };
 }

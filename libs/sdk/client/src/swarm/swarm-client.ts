@@ -111,6 +111,8 @@ export interface SwarmClientParts {
    * when it first needs that confirmation.
    */
   readonly confirmsAtOnce?: boolean;
+  /** Replaces the default timeout of 30 s. */
+  readonly timeoutMs?: number | undefined;
 }
 
 const ANSWER_MS = 5_000;
@@ -162,12 +164,12 @@ export class SwarmClient extends Closable {
 
   constructor(private readonly parts: SwarmClientParts) {
     super();
-    const { link, trust } = parts;
+    const { link, trust, timeoutMs } = parts;
     this.unsigned = new UnsignedProposals(link);
     const { signal } = this.closed;
-    const access = trust && createSignedAccess(link, trust, signal);
+    const access = trust && createSignedAccess(link, trust, signal, timeoutMs);
     const features = createStateFeatures(
-      access?.stateParts ?? { channel: new UnsignedChannel(link, signal), closed: signal },
+      access?.stateParts ?? { channel: new UnsignedChannel(link, signal, timeoutMs), closed: signal },
     );
     this.state = features.state;
     this.tickets = features.tickets;
@@ -349,7 +351,7 @@ export class SwarmClient extends Closable {
     checkOptions('swarm.confirmedEpoch', options, surplus);
     if (this.confirmer === undefined || this.proofs === undefined)
       throw new TypeError('confirmedEpoch requires the genesis, from which epochs are verified');
-    await this.confirmer.confirmed(callLimitsOf(options));
+    await this.confirmer.confirmed(callLimitsOf(options, this.parts));
     const { epoch, hash } = this.proofs.epochs.newest;
     return { epoch, tableHash: hash };
   }
@@ -441,7 +443,7 @@ export class SwarmClient extends Closable {
 
   /** Submits a value unsigned, for a gateway to sign. */
   private submitUnsigned(value: unknown, options: ProposeOptions, wait: boolean): Promise<AnswerOf<'propose'>> {
-    const { category, priority, signal, timeoutMs } = options;
+    const { category, priority, signal, timeoutMs = this.parts.timeoutMs } = options;
     const written = new JsonText(proposedText(value));
     const metadata =
       options.metadata === undefined ? undefined : new JsonText(proposedText(options.metadata, 'metadata'));
@@ -459,7 +461,8 @@ export class SwarmClient extends Closable {
     options: ProposeOptions,
     wait: boolean,
   ): Promise<Placed<Submitted>> {
-    const { category = 'general', priority = 'normal', metadata, timeoutMs = TIMEOUT_MS, signal } = options;
+    const { category = 'general', priority = 'normal', metadata, signal } = options;
+    const { timeoutMs = this.parts.timeoutMs ?? TIMEOUT_MS } = options;
     const request = {
       category,
       priority,

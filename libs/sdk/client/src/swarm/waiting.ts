@@ -64,6 +64,10 @@ export function timerMs(timeoutMs: number): number {
   throw new RangeError(`timeoutMs must be a finite, non-negative number of milliseconds, not ${String(timeoutMs)}`);
 }
 
+/** Returns a connection's default timeout, if it has one. Throws a RangeError for an invalid one. */
+export const checkedTimeout = ({ timeoutMs }: { readonly timeoutMs?: number | undefined }): number | undefined =>
+  timeoutMs === undefined ? undefined : timerMs(timeoutMs);
+
 /** Like `setTimeout`, but the delay may exceed 24 days or be infinite. Returns a function that cancels the timer. */
 export function setLongTimer(callback: () => void, delayMs: number): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;

@@ -32,7 +32,7 @@ export async function fetchReceipt(
 ): Promise<TicketReceipt> {
   const { members } = parts.channel;
   try {
-    return await members.withFailover({ ...callLimitsOf(options), race: UNVERIFIED }, async (asking) => {
+    return await members.withFailover({ ...callLimitsOf(options, parts.channel), race: UNVERIFIED }, async (asking) => {
       const limits = callLimitsOf(asking);
       const receipt = (await call(
         members.link,

@@ -36,7 +36,7 @@ export function createSenders(
 ): (options: CallOptions) => ArgumentsSender {
   const window = new SendWindow(UPLOAD_WINDOW);
   return (options) => {
-    const limits = callLimitsOf(options);
+    const limits = callLimitsOf(options, channel);
     const execute: ArgumentsSender['execute'] = (request) => {
       if (request.op === 'ask') return channel.execute(request, limits);
       const load = { requests: 1, bytes: request.data.length, timeoutMs: leftMs(limits), signal: limits.signal };
@@ -90,7 +90,7 @@ export async function askWithArguments(sender: ArgumentsSender, request: Ask, te
 }
 
 async function readParts(channel: Channel, id: number, options: CallOptions): Promise<string> {
-  const limits = callLimitsOf(options);
+  const limits = callLimitsOf(options, channel);
   let text = '';
   for (let part = 0; ; part++) {
     const request = checkedRequest({ op: 'get_arguments', ticket: id, part });
