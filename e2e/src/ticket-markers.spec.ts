@@ -17,7 +17,7 @@ async function setPolicy(terms: Partial<PolicyTerms> = {}): Promise<void> {
   const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
   const operator = await connect({ ...reach, privateKey: swarm.operator.privateKey });
   const parties = { requesters: 'anybody', rule: 0, executors: [payer.tickets.id!] } as const;
-  await operator.tickets.setPolicy({ name: 'transfer', kinds: ['transfer'], ...parties, ...terms });
+  await operator.tickets.setPolicy({ name: 'transfer', kinds: ['transfer'], ...parties, ...terms }, { replace: true });
   await operator.close();
 }
 
@@ -69,7 +69,7 @@ describe("a protected function's store in PostgreSQL", () => {
         ...options,
         swarm: payer,
         store: await postgresStore(pool),
-      })(args).catch(({ code }: { code: string }) => ({ code }));
+      })(args).catch((thrown: unknown) => thrown);
     const child = spawnExecutor('approval-replica', swarm, python, { language, driver: '', place: postgres.url });
     child.stdin.write(`${JSON.stringify({ action: key, args, options })}\n`);
     let last: { event?: string; receipt?: unknown } = {};

@@ -33,7 +33,7 @@ export const DERIVED_COSTS = [
     name: 'cost-unchecked-by-client',
     section: '20',
     rule: 'Before protocol 7, the client refuses a request without a cost under a budget.',
-    patches: [patch('client/tickets/swarm-tickets', 'if (failure !== undefined) throw stateErrorOf(failure);', '')],
+    patches: [patch('client/tickets/swarm-tickets', 'throw stateErrorOf(failure);', ';')],
     killers: [test('client/tickets/costs')],
   },
   {

@@ -2,7 +2,7 @@ import { type AnswerOf, type InputOf } from '@concordat/api';
 import { ticketReceipt } from '@concordat/client/internal';
 import { supports } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
-import { canonicalArguments, missingCost, type Ticket } from '@concordat/shared-state';
+import { canonicalArguments, missingCost, repeatsTicket, type Ticket } from '@concordat/shared-state';
 import { resultCost, SIGNATURES_COST } from '../load/costs';
 import { type OrderingPort } from '../member/member-port';
 import { deletedTicket } from './deleted-ticket';
@@ -42,7 +42,7 @@ export class TicketsApi {
 
   async ask(request: InputOf<'ask_ticket'>): Promise<AnswerOf<'ask_ticket'>> {
     const text = argumentsText(request.arguments);
-    await this.checkCost(request);
+    this.checkCost(request);
     if (text !== undefined && request.digest === undefined && request.parts === undefined)
       return orderAsk(this.member, request, text);
     return this.state.order('ask', { ...request, arguments: text });
@@ -102,15 +102,15 @@ export class TicketsApi {
   }
 
   /** Members of protocol 6 count a missing cost as 0, and a caller without a key may have no client that checks it. */
-  private async checkCost(request: InputOf<'ask_ticket'>): Promise<void> {
+  private checkCost(request: InputOf<'ask_ticket'>): void {
     const { member } = this;
     const { view } = member.shared;
     const { kind, key } = request;
     if (supports(member.committee.table, 'requiredCosts')) return;
-    const failure = await missingCost(request, view.tickets.policies.all, () =>
-      Promise.resolve(readLocally(member, undefined, 'find_ticket', { kind, key }).ticket),
-    );
-    if (failure !== undefined) throw failed({ revision: view.revision, ...failure });
+    const failure = missingCost(request, view.tickets.policies.all);
+    if (failure === undefined) return;
+    const { ticket } = readLocally(member, undefined, 'find_ticket', { kind, key });
+    if (!repeatsTicket(request, ticket)) throw failed({ revision: view.revision, ...failure });
   }
 
   /**

@@ -201,7 +201,7 @@ export { defaultPoolShare } from './clients/shares';
 export { limitingHolder, shareUse, sharesOfMembers } from './clients/share-use';
 export { policyWithDefaults, rememberMsOf, withRememberMs } from './tickets/policy-defaults';
 export { omissionMessage, weakeningOmissions } from './tickets/policy-omissions';
-export { missingCost } from './tickets/required-cost';
+export { missingCost, repeatsTicket } from './tickets/required-cost';
 export { assertionProblem } from './passkeys/assertion';
 export { voteChallenge } from './passkeys/challenge';
 export { passkeyScheme } from './passkeys/signatures';

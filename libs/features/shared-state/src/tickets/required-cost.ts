@@ -14,20 +14,16 @@ export const costRefusal = (policy: Policy, request: Pick<Request, 'cost_max'>):
     ? undefined
     : fail('INVALID_FIELD', 'cost_required', { field: 'cost_max', policy: policy.name, budget: policy.budget });
 
-/**
- * Applies that rule before a request is ordered, because members of protocol 6 count a missing cost as 0. A request that
- * only repeats the key's ticket needs no cost.
- */
-export async function missingCost(
-  request: Request,
-  policies: readonly Policy[],
-  ticketOfKey: () => Promise<Ticket | null>,
-): Promise<Failure | undefined> {
+/** Applies that rule before a request is ordered, because members of protocol 6 count a missing cost as 0. */
+export function missingCost(request: Request, policies: readonly Policy[]): Failure | undefined {
   const policy = policies.find(({ kinds }) => kinds.includes(request.kind));
-  const refusal = policy && costRefusal(policy, request);
-  const known = refusal && (await ticketOfKey());
-  if (known === undefined || known === null) return refusal;
+  return policy && costRefusal(policy, request);
+}
+
+/** Returns true if a request only repeats `known`, the ticket of its key, and therefore needs no cost. */
+export function repeatsTicket(request: Request, known: Ticket | null): boolean {
+  if (known === null) return false;
   // Members replace a hidden ticket also without `again`.
   const mayBeReplaced = known.id === request.again || known.partial === 'hidden';
-  return mayBeReplaced && WITHOUT_EFFECT.includes(known.state) ? refusal : undefined;
+  return !(mayBeReplaced && WITHOUT_EFFECT.includes(known.state));
 }

@@ -45,7 +45,7 @@ describe('the approval wrapper for tools of AI agent frameworks (ToolGate)', () 
 
   it('runs a call without a tool call id only with `key` or `repeat`', async () => {
     const call = { ...CALL, id: undefined };
-    await expect(gateWith().run(call, effect)).rejects.toThrow('needs the option `key` or `repeat`');
+    await expect(gateWith({ waitMs: 0 }).run(call, effect)).rejects.toThrow('needs the option `key` or `repeat`');
     await gateWith({ repeat: false, onWaiting: scene.approve }).run(call, effect);
     expect(effect).toHaveBeenCalledTimes(1);
   });

@@ -40,7 +40,11 @@ describe('a policy that takes the cost from the arguments', () => {
 
 describe.each([6, 7])('in protocol %i', (protocol) => {
   const sceneOf = (): TicketScene => new TicketScene(new StateLink(protocol, new EpochHistory('a', protocol)));
-  const REFUSED = { code: 'INVALID_FIELD', reason: 'cost_required', message: expect.stringContaining('costMax') };
+  const REFUSED = {
+    code: 'INVALID_FIELD',
+    reason: 'cost_required',
+    message: expect.stringContaining('costMax') as unknown,
+  };
 
   it.each([undefined, 'a secret of 16 characters'])('a budget requires a cost, with the salt %s', async (salt) => {
     const scene = sceneOf();

@@ -16,6 +16,7 @@ import {
   omissionMessage,
   type Policy,
   type PolicyTerms,
+  repeatsTicket,
   resultDigest,
   type Ticket,
   TICKET_BOUNDS,
@@ -160,8 +161,9 @@ export class SwarmTickets {
     const ask = checkedRequest({ ...request, digest: salt === undefined ? undefined : actionDigest(action) }) as Ask;
     const text = argumentsText(action.arguments);
     if (costMax === undefined && !supports(this.loopParts.protocol(), 'requiredCosts')) {
-      const failure = await missingCost(ask, await this.policies(options), () => this.find(kind, key, options));
-      if (failure !== undefined) throw stateErrorOf(failure);
+      const failure = missingCost(ask, await this.policies(options));
+      if (failure !== undefined && !repeatsTicket(ask, await this.find(kind, key, options)))
+        throw stateErrorOf(failure);
     }
     if (salt !== undefined) return (await order(this.channel, { ...ask }, options)).ticket;
     return (await askWithArguments(this.senderFor(options), ask, text)).ticket;
