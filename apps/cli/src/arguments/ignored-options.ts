@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { usageError } from '@concordat/tooling';
 import { type Command, type Option } from 'commander';
 import { fullNameOf, OLD_NAMES } from '../commands/old-names';
 
@@ -42,7 +43,7 @@ function rejectRepeats(command: Command): void {
       given.set(option.attributeName(), { option, value });
       if (earlier === undefined || keeps(value, earlier.value)) return;
       const [first = '', second = ''] = [earlier.option.long, option.long];
-      command.error(
+      throw usageError(
         first === second
           ? `${first} is given twice, with different values: remove one.`
           : `${first} and ${second} give one setting different values: remove one.`,
@@ -60,9 +61,11 @@ function isGiven(command: Command, name: string): boolean {
 function rejectIneffective(command: Command, rules: readonly Rule[]): void {
   for (const rule of rules.filter(({ flag }) => isGiven(command, flag))) {
     const other = ('needs' in rule ? rule.needs : rule.not).find((name) => isGiven(command, name));
-    if ('not' in rule && other !== undefined) command.error(`${rule.flag} has no effect with ${other}: remove one.`);
+    if ('not' in rule && other !== undefined) throw usageError(`${rule.flag} has no effect with ${other}: remove one.`);
     if ('needs' in rule && other === undefined)
-      command.error(`${rule.flag} has no effect without ${rule.needs.join(' or ')}: add that, or remove ${rule.flag}.`);
+      throw usageError(
+        `${rule.flag} has no effect without ${rule.needs.join(' or ')}: add that, or remove ${rule.flag}.`,
+      );
   }
 }
 
@@ -71,7 +74,7 @@ export function rejectIgnoredOptions(program: Command): void {
   rejectRepeats(program);
   const parse = program.parseOptions.bind(program);
   program.parseOptions = (args) => {
-    checkVersionAlone(program, args);
+    checkVersionAlone(args);
     return parse(args);
   };
   program.hook('preAction', (_, command) => {
@@ -81,8 +84,8 @@ export function rejectIgnoredOptions(program: Command): void {
 }
 
 /** Throws unless `--version` stands alone. Commander would print the version in place of the command, and succeed. */
-function checkVersionAlone(program: Command, args: readonly string[]): void {
+function checkVersionAlone(args: readonly string[]): void {
   const options = args.slice(0, args.includes('--') ? args.indexOf('--') : undefined);
   if (options.includes('--version') && args.some((word) => word !== '--version' && word !== '--json'))
-    program.error("--version prints Concordat's version, and takes no command or argument: remove it.");
+    throw usageError("--version prints Concordat's version, and takes no command or argument: remove it.");
 }

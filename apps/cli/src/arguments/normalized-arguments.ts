@@ -37,7 +37,7 @@ function addNormalizer(of: Option | Argument, placeholder: string): void {
     } catch (thrown) {
       // Commander's message would quote the address with its password.
       if (!(thrown instanceof InvalidArgumentError) || !/:.*@/s.test(raw)) throw thrown;
-      throw usageError(`the value of ${'long' in of ? String(of.long) : placeholder} is invalid. ${thrown.message}`, {
+      throw usageError(`the value of ${'long' in of ? of.long : placeholder} is invalid. ${thrown.message}`, {
         cause: thrown,
       });
     }
