@@ -112,10 +112,10 @@ it('after a flipped bit, the logger names the entry, serves the rest with that g
   // The log shows the ticket b as started, so the logger fetches its outcome from the members again.
   await until('b is recovered', async () => keysIn(await online('tickets')).includes('b'));
   const listed = await online('tickets', '--export', file('list.jsonl'));
-  expect([keysIn(listed), listed]).toMatchObject([['a', 'b', 'c', 'd'], { exitCode: 0, body: stated }]);
-  expect(await online('export', file('damaged.jsonl'))).toMatchObject({ exitCode: 0, body: stated });
+  expect([keysIn(listed), listed]).toMatchObject([['a', 'b', 'c', 'd'], { exitCode: 7, body: stated }]);
+  expect(await online('export', file('damaged.jsonl'))).toMatchObject({ exitCode: 7, body: stated });
   for (const name of ['list.jsonl', 'damaged.jsonl'])
-    expect(await offline('verify', file(name))).toMatchObject({ exitCode: 0, body: { holds: true, ...stated } });
+    expect(await offline('verify', file(name))).toMatchObject({ exitCode: 7, body: { holds: true, ...stated } });
   const fromFile = await offline('tickets', file('damaged.jsonl'));
   expect([keysIn(fromFile), fromFile.body]).toMatchObject([['a', 'b', 'c', 'd'], stated]);
   expect(await run('audit', 'log', 'tail', '--server', logger.url)).toMatchObject({ exitCode: 0, body: stated });
@@ -128,7 +128,7 @@ it('after a flipped bit, the logger names the entry, serves the rest with that g
   });
   await pay('e');
   await expectHealthy();
-  expect(await online('verify')).toMatchObject({ exitCode: 0, body: { log: 'logger', ...stated } });
+  expect(await online('verify')).toMatchObject({ exitCode: 7, body: { log: 'logger', ...stated } });
   expect(readdirSync(data('damaged'))).toEqual([expect.stringMatching(/^entries-1\.log\./)]);
   const { entries } = await get<AnswerOf<'search_log'>>(logger, '/api/v1/log/search?kind=gap');
   expect(entries).toMatchObject([{ event: { note: { about: 'damage', from: index } } }]);
@@ -208,7 +208,7 @@ it.each<[string, number, string, () => Promise<unknown>]>([
     await pay(`after-restore-${restores}`);
     await expectHealthy();
     expect(await online('verify')).toMatchObject({
-      exitCode: 0,
+      exitCode: 7,
       body: { log: `logger_restored_${restores}`, restores },
     });
     expect(keysIn(await online('tickets'))).toContain('after-the-copy');

@@ -40,12 +40,11 @@ const start = (key: string) =>
   agent.client.tickets.start(ids[key]!, { kind: 'pay', arguments: { key }, store: 'bank' });
 const finish = (key: string, outcome: 'done' | 'unsure') => agent.client.tickets.finish(ids[key]!, { outcome });
 
-async function exportPeriod(name: string): Promise<Record<string, unknown>> {
+async function exportPeriod(name: string, exitCode = 0): Promise<Record<string, unknown>> {
   const since = bounds.at(-1)!;
   bounds.push(new Date().toISOString());
-  expect(await list('--since', since, '--until', bounds.at(-1)!, '--export', file(name))).toMatchObject({
-    exitCode: 0,
-  });
+  expect(await list('--since', since, '--until', bounds.at(-1)!, '--export', file(name))).toMatchObject({ exitCode });
+  expect(await offline('verify', file(name))).toMatchObject({ exitCode, body: { holds: true } });
   return (await offline('tickets', file(name))).body;
 }
 
@@ -113,7 +112,10 @@ it('the next export has the late outcome apart from its own tickets, and still n
 
 it('a whole log names the open ticket too, and no file covers a later time', async () => {
   await offline('export', file('log.jsonl'), '--server', logger.url);
-  const { body } = await list('--until', '2100-01-01', '--export', file('future.jsonl'));
+  const { exitCode, body } = await list('--until', '2100-01-01', '--export', file('future.jsonl'));
+  expect(exitCode).toBe(7);
+  expect(await offline('verify', file('future.jsonl'))).toMatchObject({ exitCode: 7 });
+  expect(await offline('verify', file('future.jsonl'), '--allow-partial')).toMatchObject({ exitCode: 0 });
   expect(body['covers_until']).toBeLessThanOrEqual(Date.now());
   for (const name of ['log.jsonl', 'future.jsonl', 'second.jsonl'])
     expect((await offline('tickets', file(name), '--until', '2099-01-01')).body).toMatchObject({
@@ -167,7 +169,7 @@ it('after a gap, the logger recovers the outcome of an open ticket, and the star
 
 it('an export does not cover its period if the logger cannot reach a quorum', async () => {
   await Promise.all([1, 2].map((at) => parties.swarm.member(at).end('SIGKILL')));
-  const body = await exportPeriod('fourth.jsonl');
+  const body = await exportPeriod('fourth.jsonl', 7);
   expect(body).toMatchObject({ behind: true, covers_period: false, open: [keyed('missed', 'started')] });
   expect(body['covers_until']).toBeLessThan(Date.parse(bounds.at(-1)!));
 });

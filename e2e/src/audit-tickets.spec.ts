@@ -121,7 +121,12 @@ it('payments pass while the logger is down, and its list reports a gap whose tic
   await pay('later', {});
   logger.start();
   await listed('later');
-  expect(await printed('tickets', '--once', 'missed')).toMatch(
+  expect(await printed('tickets', '--once', 'missed', '--allow-partial')).toMatch(
     /^No finished ticket matches.\nwarning: the log has a gap/,
   );
+  for (const line of [['tickets'], ['export', file('gap.jsonl')], ['verify', file('gap.jsonl')]])
+    await expect(printed(...line)).rejects.toMatchObject({
+      code: 7,
+      stderr: expect.stringContaining('the log has a gap') as string,
+    });
 });

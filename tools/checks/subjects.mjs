@@ -113,6 +113,7 @@ export const NOT_ABOUT_THE_ENGINES = [
   'e2e/src/soak/',
   'e2e/src/specifications/configuration.spec.ts',
   'e2e/src/specifications/protection-system.spec.ts',
+  'e2e/src/standard-streams.spec.ts',
   'e2e/src/state-cli.spec.ts',
   'e2e/src/state-examples.spec.ts',
   'e2e/src/state-python.spec.ts',

@@ -26,25 +26,23 @@ export async function runCli(
     args,
   );
   surroundings.redirectWarnings?.((message) => session.output.warning(message));
-  const exitCode = await runCommand(session, commands);
-  try {
-    await surroundings.finishOut?.();
-    return exitCode;
-  } catch (thrown) {
-    return reportFailure(thrown, session.output);
-  }
-}
-
-async function runCommand(session: Session, commands: readonly Register[] | undefined): Promise<ExitCode> {
-  const { args } = session;
+  let failure: unknown;
   try {
     const program = createProgram(session, commands ?? (await loadCommandsFor(args)));
-    checkArgumentBytes(args, session.env);
+    checkArgumentBytes(args, surroundings.env);
     await program.parseAsync(args, { from: 'user' });
-    return session.exitCode;
   } catch (thrown) {
-    return reportFailure(thrown, session.output);
+    failure = thrown;
+    session.exitCode = reportFailure(thrown, session.output);
   }
+  try {
+    await surroundings.finishOut?.();
+  } catch (thrown) {
+    const isReported = failure instanceof CliError && [failure, failure.cause].includes(thrown);
+    const exitCode = isReported ? EXIT.usage : reportFailure(thrown, session.output);
+    if (session.exitCode === EXIT.done) return exitCode;
+  }
+  return session.exitCode;
 }
 
 /** Creates the CLI with the given commands, and its options and help. */

@@ -21,6 +21,7 @@ import {
   witnessedHead,
 } from './check-log';
 import { type ExportBody } from './export-body';
+import { type LogGaps } from './log-gaps';
 import { archivedEntries, noLog, parsed, withRetries } from './logger-pages';
 
 /** How often a download starts from the beginning. */
@@ -34,6 +35,7 @@ interface FetchOptions {
   readonly withoutArchive?: boolean | undefined;
   /** Receives the log, and is saved only if the log is valid. */
   readonly body?: ExportBody;
+  readonly gaps?: LogGaps;
 }
 
 /** The logger has pruned so often between two requests that it no longer serves the receipts that link them. */
@@ -124,6 +126,7 @@ class Download {
     for await (const kept of archivedEntries(this.api, this.nextArchived)) {
       if (kept.size > this.pruned) await this.fetchReceipts();
       this.verifier.add(kept);
+      this.options.gaps?.add(kept);
       this.options.body?.add(archivedLine(kept));
       this.archived++;
       this.nextArchived = kept.index + 1;
@@ -143,6 +146,7 @@ class Download {
       const lines = parsed(api, () => itemsOf(page).map((item) => canonicalJson(item)));
       for (const line of lines) {
         this.verifier.add(line);
+        this.options.gaps?.add(line);
         this.options.body?.add(line);
       }
       if (next === null || lines.length === 0) return page;

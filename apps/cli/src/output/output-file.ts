@@ -49,14 +49,17 @@ function streamSink(path: string, { output }: OutputOptions): Sink {
   return { write: (part) => writeFileSync(descriptor, part), commit: nothing, close: () => closeSync(descriptor) };
 }
 
-function delayed(sink: Sink): Sink {
+/** Opens the stream only at the commit, because closing a named pipe would end its reader's input. */
+function delayedSink(path: string, options: OutputOptions): Sink {
   const parts: (string | Uint8Array)[] = [];
+  let sink: Sink | undefined;
   return {
     write: (part) => void parts.push(part),
     commit() {
+      sink = streamSink(path, options);
       for (const part of parts) sink.write(part);
     },
-    close: () => sink.close(),
+    close: () => sink?.close(),
   };
 }
 
@@ -102,8 +105,8 @@ export class OutputFile implements Disposable {
     options: OutputOptions,
   ) {
     const target = targetOf(path);
-    const sink = writing(path, () => (target === undefined ? streamSink(path, options) : fileSink(target, options)));
-    this.sink = target === undefined && options.isProvisional ? delayed(sink) : sink;
+    const streamSinkOf = options.isProvisional ? delayedSink : streamSink;
+    this.sink = writing(path, () => (target === undefined ? streamSinkOf(path, options) : fileSink(target, options)));
   }
 
   write(part: string | Uint8Array): void {

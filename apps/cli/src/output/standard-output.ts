@@ -51,7 +51,7 @@ export class StandardOutput {
     this.throwFailure();
   }
 
-  /** Waits until the system has accepted all output. Rejects with a CliError if it has not, unless `writeData` threw it. */
+  /** Waits until the system has accepted all output. Rejects with a CliError if it has not. */
   async finish(): Promise<void> {
     const error = await this.lastWrite;
     if (error instanceof Error) this.close(error);
@@ -65,9 +65,7 @@ export class StandardOutput {
   }
 
   private throwFailure(): void {
-    const { failure } = this;
-    this.failure = undefined;
-    if (failure !== undefined) throw failure;
+    if (this.failure !== undefined) throw this.failure;
   }
 
   private close(cause: unknown): void {

@@ -11,7 +11,7 @@ import {
 } from '@concordat/recovery';
 import { CliError, EXIT, fetchChain, type HttpApi } from '@concordat/tooling';
 import { apiOf } from '../member-api';
-import { type Output } from '../output/output';
+import { type Supersedes } from '../output/earlier-file';
 import { OutputFile } from '../output/output-file';
 import { memberUrlOf, type ServerOptions, type Session } from '../session';
 import { snapshotError } from './snapshot-check';
@@ -51,7 +51,12 @@ async function offerOf(api: HttpApi, { swarmId }: SnapshotTrust): Promise<Answer
   );
 }
 
-async function download(api: HttpApi, claimed: number, request: SnapshotRequest, output: Output): Promise<Snapshot> {
+async function download(
+  api: HttpApi,
+  claimed: number,
+  request: SnapshotRequest,
+  saving?: OutputFile,
+): Promise<Snapshot> {
   const { genesis, trust, file = '', savedSequence = 0 } = request;
   // Ask again, because the first offer may have expired during a failed download from another member.
   const { base, sequence, certified, state_bytes, swarm_id } = await offerOf(api, trust);
@@ -65,14 +70,6 @@ async function download(api: HttpApi, claimed: number, request: SnapshotRequest,
   const epochs = await fetchChain(api, genesis, trust.maxEpochAge);
   const header = { swarm_id, sequence, state_bytes, certified, genesis: genesisToJson(genesis), epochs };
   const verifier = new SnapshotVerifier(header, trust);
-  const supersedes = (earlier: string): boolean => {
-    const saved = peekSnapshot(earlier);
-    return saved?.swarmId === swarm_id && saved.sequence <= sequence;
-  };
-  using saving =
-    request.file === undefined
-      ? undefined
-      : new OutputFile(file, { output, supersedes, isPrivate: true, isProvisional: true });
   saving?.write(snapshotHead(header));
   for (let from = 0; !verifier.isComplete;) {
     const page = await api.call('list_snapshot_records', { base, sequence, from });
@@ -82,10 +79,14 @@ async function download(api: HttpApi, claimed: number, request: SnapshotRequest,
     saving?.write(snapshotRecords(records));
     from += records.length;
   }
-  const snapshot = verifier.finish();
-  saving?.commit();
-  return snapshot;
+  return verifier.finish();
 }
+
+const supersedes: Supersedes = (earlierFile, nextFile) => {
+  const earlier = peekSnapshot(earlierFile);
+  const next = peekSnapshot(nextFile);
+  return next !== undefined && earlier?.swarmId === next.swarmId && earlier.sequence <= next.sequence;
+};
 
 /**
  * Downloads and verifies the newest snapshot that one of the members can prove. One member is enough, and it need not
@@ -102,16 +103,24 @@ export async function fetchSnapshot(
   const offers = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
   let failure: unknown = answers.find((answer) => answer.status === 'rejected')?.reason;
   for (const offer of offers.sort((a, b) => b.sequence - a.sequence)) {
+    const { file } = request;
+    using saving =
+      file === undefined
+        ? undefined
+        : new OutputFile(file, { output, supersedes, isPrivate: true, isProvisional: true });
+    let snapshot: Snapshot;
     try {
-      const snapshot = await download(offer.api, offer.sequence, request, output);
-      const omission = `the snapshot lacks acknowledged writes, because ${offer.api.server} failed to replay the decisions after sequence ${offer.sequence}. Start the earlier build or a corrected one, and save another snapshot.`;
-      return { snapshot, omissions: offer.incomplete === true ? [omission] : [] };
+      snapshot = await download(offer.api, offer.sequence, request, saving);
     } catch (thrown) {
       failure = snapshotError(`of ${offer.api.server}`, thrown);
       if (!(failure instanceof CliError) || offer === offers.at(-1)) break;
       const { message } = failure;
       output.event({ event: 'member_skipped', message }, `warning: ${message} Trying another member.`);
+      continue;
     }
+    saving?.commit();
+    const omission = `the snapshot lacks acknowledged writes, because ${offer.api.server} failed to replay the decisions after sequence ${offer.sequence}. Start the earlier build or a corrected one, and save another snapshot.`;
+    return { snapshot, omissions: offer.incomplete === true ? [omission] : [] };
   }
   throw failure;
 }

@@ -7,6 +7,7 @@ import { warnOfLoggerState } from '../../log/damage-text';
 import { supersedesLog } from '../../log/earlier-export';
 import { ExportBody } from '../../log/export-body';
 import { fetchLog } from '../../log/fetch-log';
+import { LogGaps } from '../../log/log-gaps';
 import { type OpenLog, parseLog, withExport } from '../../log/open-log';
 import { trackOpenTickets } from '../../log/open-tickets';
 import { openWarnings } from '../../log/tickets/list-summary';
@@ -60,9 +61,10 @@ export function registerLog(program: Command, session: Session): void {
 async function verify(file: string | undefined, options: LogOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session, file === undefined ? session.target.context : undefined);
   if (file === undefined) {
-    const verdict = await fetchLog(loggerOf(options, session), trust);
+    const gaps = new LogGaps();
+    const verdict = await fetchLog(loggerOf(options, session), trust, { gaps });
     if (!verdict.holds || (verdict.damaged_ranges ?? []).every(({ accepted }) => accepted))
-      return printWholeLog(verdict, options, session);
+      return printWholeLog(verdict, gaps, options, session);
     printVerdict(verdict, session);
     session.output.warning(
       'no operator has accepted this damage: stop the logger, and run `concordat audit log import`.',
@@ -76,16 +78,24 @@ async function verify(file: string | undefined, options: LogOptions, session: Se
   );
 }
 
-function printWholeLog(verdict: CheckedLog | DecisionRefusal, options: LogOptions, session: Session): ExitCode {
+function printWholeLog(
+  verdict: CheckedLog | DecisionRefusal,
+  gaps: LogGaps,
+  options: LogOptions,
+  session: Session,
+): ExitCode {
   const exitCode = printVerdict(verdict, session);
-  return verdict.holds ? requireWhole(logOmissions(verdict), options, session.output) : exitCode;
+  return verdict.holds
+    ? requireWhole([...logOmissions(verdict), ...gaps.omissions], options, session.output)
+    : exitCode;
 }
 
 function verifyExport(log: OpenLog, trust: LogTrust, options: LogOptions, session: Session): ExitCode {
   const open = new Map<number, LoggedTicket>();
-  const verdict = checkLog({ ...log, items: trackOpenTickets(log.items, open) }, trust);
+  const gaps = new LogGaps();
+  const verdict = checkLog({ ...log, items: gaps.tracking(trackOpenTickets(log.items, open)) }, trust);
   if (verdict.holds) for (const warning of openWarnings([...open.values()])) session.output.warning(warning);
-  return printWholeLog(verdict, options, session);
+  return printWholeLog(verdict, gaps, options, session);
 }
 
 interface ExportOptions extends LogOptions {
@@ -97,8 +107,9 @@ async function exportLog(file: string, options: ExportOptions, session: Session)
   const { withoutArchive } = options;
   const body = new ExportBody(file, { output: session.output, supersedes: supersedesLog });
   try {
-    const verdict = await fetchLog(loggerOf(options, session), trust, { withoutArchive, body });
-    return printWholeLog(verdict, options, session);
+    const gaps = new LogGaps();
+    const verdict = await fetchLog(loggerOf(options, session), trust, { withoutArchive, body, gaps });
+    return printWholeLog(verdict, gaps, options, session);
   } finally {
     body.close();
   }

@@ -8,14 +8,14 @@ import { check } from '../../state/user-input';
 import { groupsOf, type Pair, readImportFile } from '../../state/import-file';
 import { currentKeys, writeExport } from '../../state/export-file';
 import { TtlLeases } from '../../state/ttl-leases';
-import { allowPartialOption, type PartialOptions } from '../../output/partial-result';
+import { allowPartialOption, type PartialOptions, requireWhole } from '../../output/partial-result';
 
 interface ExportOptions extends StateOptions, PartialOptions {
   readonly out?: string;
   readonly snapshot?: string;
 }
 
-interface ImportOptions extends StateOptions {
+interface ImportOptions extends StateOptions, PartialOptions {
   readonly prefix: string;
   readonly dryRun?: boolean;
 }
@@ -44,11 +44,12 @@ export function registerStateTransfer(state: Command, session: Session): void {
     .action(session.action((prefix: string, options: ExportOptions) => exportKeys(prefix, options, session)));
   stateOptions(state.command('import'))
     .description(
-      'Validate a file from `concordat state export`, then write its keys. Keys that were attached to a lease, and those of deployed applications, are skipped.',
+      'Validate a file from `concordat state export`, then write its keys. Keys that were attached to a lease are skipped. So are those of deployed applications, and the command then exits with 7.',
     )
     .argument('<file>', `JSON lines with "key" and "value"; ${STANDARD_STREAM} for standard input`)
     .option('--prefix <prefix>', 'import only the keys with this prefix', '')
     .option('--dry-run', 'validate the file without writing any key')
+    .addOption(allowPartialOption('accept that the keys of applications are skipped'))
     .action(session.action((file: string, options: ImportOptions) => importKeys(file, options, session)));
 }
 
@@ -122,10 +123,7 @@ async function importKeys(file: string, options: ImportOptions, session: Session
     await new TtlLeases(swarm, timeoutMs).releaseAll();
     return { imported: writable.length, revision: last };
   });
-  if (imported < pairs.length)
-    session.output.warning(
-      `${pairs.length - imported} skipped, because only an application can write its own keys: use \`concordat app restore\`.`,
-    );
   session.output.result({ imported, leased, revision }, () => `${imported} imported${left}`);
-  return EXIT.done;
+  const skipped = `${pairs.length - imported} skipped, because only an application can write its own keys: use \`concordat app restore\`.`;
+  return requireWhole(imported < pairs.length ? [skipped] : [], options, session.output);
 }
