@@ -3,12 +3,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@concordat/client';
-import { createSigner, nativeHash, signatureSuite } from '@concordat/crypto';
+import { createSigner, nativeHash, readKeyFile, signatureSuite } from '@concordat/crypto';
 import { encodeEvidence } from '@concordat/evidence';
 import {
   Committee,
   digest,
   epoch,
+  genesisFromJson,
   memberIndex,
   PREDECESSOR_SNAPSHOT,
   sequence,
@@ -16,7 +17,6 @@ import {
   view,
 } from '@concordat/protocol';
 import { appPrefix } from '@concordat/shared-state';
-import { readGenesisFile, readMemberKey } from '@concordat/tooling';
 import { until } from '@concordat/until';
 import { CLI } from './testing/command-line';
 import { INPUTS, OUTPUTS, PATHS_ONLY, REFUSED_OUTPUTS } from './testing/file-arguments';
@@ -59,9 +59,9 @@ const withArgument = (line: string, argument: string): string => `concordat ${li
 
 /** Returns evidence that node-3 has signed two COMMITs for one sequence. */
 function equivocation(): Uint8Array {
-  const genesis = readGenesisFile(file('genesis.json'));
+  const genesis = genesisFromJson(JSON.parse(readFileSync(file('genesis.json'), 'utf8')));
   const domain = { swarmId: swarmId(nativeHash, genesis), tableHash: new Committee(genesis.table, nativeHash).hash };
-  const { privateKey } = readMemberKey(file(`${SWARM}/node-3/key.json`));
+  const { privateKey } = readKeyFile(file(`${SWARM}/node-3/key.json`));
   const signer = createSigner({ suite: signatureSuite('ed25519'), privateKey, hash: nativeHash, domain });
   const accused = memberIndex(3);
   const commit = (digit: string) => {

@@ -22,7 +22,7 @@ it('a full disk fails the command, and nothing is written after the failure', as
   });
   const surroundings = new CapturedSurroundings();
   const out = (text: string): void => output.write(text);
-  const exitCode = await runCli(['--help'], { ...surroundings, out, finishOut: () => output.finish() });
+  const exitCode = await runCli(['--help'], Object.assign(surroundings, { out, finishOut: () => output.finish() }));
   output.write('more');
   expect([exitCode, surroundings.errText]).toEqual([EXIT.usage, expect.stringContaining('(ENOSPC)')]);
   expect(write).toHaveBeenCalledTimes(1);
