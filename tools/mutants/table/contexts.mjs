@@ -161,7 +161,7 @@ export const CONTEXTS = [
     section: '20.16',
     rule: 'A client weakens no policy through omission, unless its caller replaces the policy.',
     patches: [patch('client/tickets/swarm-tickets', 'options.replace !== true', 'false')],
-    killers: [test('cli/commands/tickets/weakened-policies', 'keeps its budget')],
+    killers: [test('cli/commands/tickets/weakened-policies', 'keeps its budget, unless the caller replaces it')],
   },
   {
     name: 'git-ignores-a-project',
