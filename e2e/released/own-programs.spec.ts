@@ -16,7 +16,7 @@ describe(`the examples in the documentation of ${NEWEST_RELEASE.version}`, () =>
     const runner = await ExampleRunner.create();
     const failures = new Map<string, string>();
     for (const program of programs)
-      await runner.run(program).catch((error) => failures.set(program.name, String(error)));
+      await runner.run(program).catch((error: unknown) => failures.set(program.name, String(error)));
 
     const listed = DIFFERENCES.flatMap(({ examples }) => examples);
     expect(programs.length).toBeGreaterThan(failures.size);
