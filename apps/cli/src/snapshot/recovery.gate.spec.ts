@@ -17,7 +17,7 @@ import {
 } from '@concordat/tooling';
 import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
 import { Output } from '../output/output';
-import { type Captured, CapturedSurroundings, run } from '../testing/captured';
+import { type Captured, CapturedSurroundings, overriding, run } from '../testing/captured';
 import { fetchSnapshot } from './fetch-snapshot';
 
 const folder = temporaryFolder();
@@ -42,13 +42,13 @@ async function disaster(operatorThreshold: number) {
   const old = ['--genesis', fileWith(genesisText(swarm.genesis))];
   const snapshot = writeSnapshot(fresh(), swarm.snapshot(4));
   const found = (...more: string[]): Promise<Captured> =>
-    run(['genesis', '--nodes', '1', '--keys', fresh(), '--from-snapshot', snapshot, ...more]);
+    run(overriding(['genesis', '--nodes', '1', '--keys', fresh(), '--from-snapshot', snapshot], more));
   const successor = fileWith((await found()).out);
   const out = fresh();
   const signing = ['sign-succession', ...old, '--snapshot', snapshot, '--successor', successor, '--out', out];
   return {
     ...{ swarm, old, snapshot, found, out, next: readGenesisFile(successor) },
-    sign: (key: number, ...more: string[]) => run([...signing, '--operator-key', keyFiles[key]!, ...more]),
+    sign: (key: number, ...more: string[]) => run(overriding([...signing, '--operator-key', keyFiles[key]!], more)),
     verify: (...more: string[]) => run(['verify', out, ...old, ...more]),
     signed: () => JSON.parse(readFileSync(out, 'utf8')) as JointSuccession,
     verdictOn: (succession: object) => verifySuccession(succession, swarm.genesis, primitivesOf(swarm.genesis)),

@@ -44,3 +44,9 @@ export async function run(
   const exitCode = await runCli(args, surroundings, commands);
   return { exitCode, out: surroundings.outText, err: surroundings.errText };
 }
+
+/** Appends `overrides` to a command line, and removes each `--option VALUE` of that line that they name again. */
+export function overriding(line: readonly string[], overrides: readonly string[]): string[] {
+  const isNamed = (word = ''): boolean => word.startsWith('--') && overrides.includes(word);
+  return [...line.filter((word, index) => !isNamed(word) && !isNamed(line[index - 1])), ...overrides];
+}

@@ -109,8 +109,9 @@ it('gives no link and warns if the lookups fail', async () => {
 
 it('links to the live page without a warning before protocol 4', async () => {
   member = new LoneMember(3);
+  const ticket = await request({ id: member.client().tickets.id! });
   jest.spyOn(member.operator.tickets, 'policy').mockRejectedValue(new Error('no quorum'));
-  expect(await hosts(await request({ id: member.client().tickets.id! }))).toEqual(['live.test']);
+  expect(await hosts(ticket)).toEqual(['live.test']);
   expect(warnings).toEqual([]);
 });
 

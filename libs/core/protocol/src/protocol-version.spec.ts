@@ -70,7 +70,7 @@ const FEATURES_BY_PROTOCOL = {
     'withdrawableInvitations',
   ],
   6: ['attestationGroups', 'delegatedProposals', 'earlierRejections', 'idleStateDigests', 'longTerms', 'ticketTimes'],
-  7: ['keptSharedKeys'],
+  7: ['keptSharedKeys', 'rememberedKeys', 'requiredCosts'],
 };
 
 it('each feature keeps its first protocol', () => {

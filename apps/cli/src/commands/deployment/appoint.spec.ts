@@ -3,7 +3,7 @@ import { openSwarmState } from '@concordat/local-swarm';
 import { COMMON_DEFAULTS, configureGuard, GUARD_SETTINGS } from '@concordat/service';
 import { EXIT, makeKey } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
-import { run, type Captured } from '../../testing/captured';
+import { overriding, run, type Captured } from '../../testing/captured';
 
 const ADDRESSES = { ...COMMON_DEFAULTS, NATS_URL: 'nats://127.0.0.1:4222', HTTP_PORT: '0' };
 
@@ -19,11 +19,16 @@ describe('`concordat guard appoint` (an operator authorizes a monitoring service
   });
 
   const appoint = (...args: string[]): Promise<Captured> =>
-    run([
-      ...['appoint', '--role', 'memory-logger', '--until', '2999-01-01', '--key-file', file('guard.json')],
-      ...['--genesis', file('swarm/genesis.json'), '--operator-key', file('swarm/operator.json')],
-      ...['--out', file('appointment.json'), ...args],
-    ]);
+    run(
+      overriding(
+        [
+          ...['appoint', '--role', 'memory-logger', '--until', '2999-01-01', '--key-file', file('guard.json')],
+          ...['--genesis', file('swarm/genesis.json'), '--operator-key', file('swarm/operator.json')],
+          ...['--out', file('appointment.json')],
+        ],
+        args,
+      ),
+    );
   const take = (): string => {
     const env = {
       GENESIS_FILE: file('swarm/genesis.json'),

@@ -27,7 +27,7 @@ describe("a vote on the approvers' page", () => {
   });
 
   it('can only reject secret arguments', async () => {
-    const { ticket } = scene.run('agent', { op: 'ask', kind: 'pay', key: 'secret', digest: ZERO_DIGEST });
+    const { ticket } = scene.run('agent', { op: 'ask', kind: 'pay', key: 'secret', digest: ZERO_DIGEST, cost_max: 0 });
     const shown = await scene.review(ticket!.id);
     await expect(scene.cast(shown)).rejects.toMatchObject({ problem: 'not_permitted' });
     expect((await scene.cast(shown, false)).review.ownVote?.approve).toBe(false);

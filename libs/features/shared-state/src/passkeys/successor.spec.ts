@@ -16,7 +16,7 @@ it('a passkey votes in a successor, which rejects every assertion for the old sw
   successor.state = SharedState.read(basis, new Reader(counters), pages, revision);
   successor.ask('operator', { op: 'resume', scope: 'all' });
   const { kind, digest } = bench.get(bench.ticket);
-  successor.ask('agent', { op: 'ask', kind, key: 'after the succession', digest });
+  successor.ask('agent', { op: 'ask', kind, key: 'after the succession', digest, cost_max: 0 });
   const ticket = successor.state.revision;
   const fields = { ticket, revision: ticket, cost_max: 0 };
 
