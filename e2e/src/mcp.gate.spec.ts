@@ -34,12 +34,15 @@ afterAll(async () => {
 });
 
 /** Creates a key. Returns its client id, and the command-line options that sign with it. */
-function agentNamed(name: string): { readonly id: string; readonly options: string[] } {
+function agentNamed(
+  name: string,
+  genesis = join(swarm.folder, 'genesis.json'),
+): { readonly id: string; readonly options: string[] } {
   const file = join(swarm.folder, `${name}.json`);
   const id = clientId(nativeHash, createKeyFile(file, 'ed25519').publicKey);
   return {
     id,
-    options: ['--key', file, '--genesis', join(swarm.folder, 'genesis.json'), '--server', swarm.members[0]!.url],
+    options: ['--key', file, '--genesis', genesis, '--server', swarm.members[0]!.url],
   };
 }
 
@@ -176,10 +179,10 @@ describe('the Model Context Protocol server `concordat mcp`', () => {
   });
 
   it("returns UNREACHABLE until the swarm's genesis file exists, and then serves calls", async () => {
-    const { id, options } = agentNamed('early');
     const genesis = join(swarm.folder, 'later-genesis.json');
+    const { id, options } = agentNamed('early', genesis);
     const [server, unknown] = await Promise.all([
-      serverOf({ options: [...options, '--genesis', genesis] }, OLDEST),
+      serverOf({ options }, OLDEST),
       serverOf({ options: [...options.slice(0, 2), '--swarm', join(swarm.folder, 'no-swarm')] }, CURRENT),
     ]);
     expect(server.client.getInstructions()).toContain(id);
@@ -217,7 +220,8 @@ describe('the Model Context Protocol server `concordat mcp`', () => {
 
 describe("`concordat hook`, which checks an AI agent's tool calls for approval", () => {
   it('denies a tool call while it is unapproved or the swarm is unreachable, and allows an approved call only once', async () => {
-    const hook = agentNamed('hook');
+    const genesis = join(swarm.folder, 'hook-genesis.json');
+    const hook = agentNamed('hook', genesis);
     const rules = join(swarm.folder, 'rules.json');
     writeFileSync(rules, /^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(PAGE)![1]!);
     await operator.tickets.setPolicy({
@@ -225,8 +229,7 @@ describe("`concordat hook`, which checks an AI agent's tool calls for approval",
       ...{ rule: 1, approvers: [{ id: person.tickets.id! }] },
     });
     const args = [CLI, 'hook', '--rules', rules, '--port', '0', '--wait', '200ms', '--json', ...hook.options];
-    const genesis = join(swarm.folder, 'hook-genesis.json');
-    const child = spawn(process.execPath, [...args, '--genesis', genesis]);
+    const child = spawn(process.execPath, args);
     try {
       const [line] = (await Promise.race([once(createInterface(child.stdout), 'line'), once(child, 'exit')])) as [
         string,

@@ -40,7 +40,11 @@ export function registerStateTransfer(state: Command, session: Session): void {
         'without a quorum, read the keys from a single member: they are verified, but may be out of date',
       ),
     )
-    .addOption(new Option('--require-quorum', 'the default').conflicts(['snapshot', 'allowPartial']).hideHelp())
+    .addOption(
+      new Option('--require-quorum', 'fail unless a quorum confirms that the keys are current (the default)').conflicts(
+        ['snapshot', 'allowPartial'],
+      ),
+    )
     .action(session.action((prefix: string, options: ExportOptions) => exportKeys(prefix, options, session)));
   stateOptions(state.command('import'))
     .description(

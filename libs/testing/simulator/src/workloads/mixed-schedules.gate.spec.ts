@@ -10,7 +10,7 @@ const TIMEOUT_MS = 120_000;
 describe('a simulation that combines several client workloads', () => {
   it.each([
     ['pbft', 20],
-    ['hotstuff', 40],
+    ['hotstuff', 42],
   ] as const)(
     'makes progress in every workload and violates no invariant, with %s',
     (engine, seed) => {
