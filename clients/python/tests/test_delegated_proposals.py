@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import json
 import unittest
+from typing import Any
 from unittest import mock
 
 from concordat_client import Key, Swarm, SwarmError
@@ -19,7 +20,7 @@ class DelegatedProposals(unittest.TestCase):
         patched.start()
         self.addCleanup(patched.stop)
 
-    def signer_of(self, **fields: object) -> str:
+    def signer_of(self, **fields: Any) -> str:
         decision = Swarm(self.member.url, genesis=GENESIS, key=self.key).decide(1, 30, **fields)
         return decision["proposal_id"].split(":")[0]
 

@@ -109,7 +109,7 @@ class Options(unittest.TestCase):
         with contextlib.ExitStack() as stack:
             store = concordat_client.file_store(stack.enter_context(tempfile.TemporaryDirectory()))
             for swarm in self.swarm, self.client:
-                pay = concordat_client.with_ticket(swarm, kind="pay", store=store)(len)
+                pay = concordat_client.with_ticket(swarm, kind="pay", store=store)(lambda arguments, _: arguments)
                 self.assert_rejected("surplus", pay, 1, {}, surplus=SECRET)
         protected: Any = concordat_client.require_approval(kind="pay", key="a", cost=0)(lambda: None)
         self.assert_rejected("surplus", protected.with_options, surplus=SECRET)

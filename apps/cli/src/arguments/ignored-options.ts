@@ -11,7 +11,6 @@ const not = (flag: string, ...anyOf: readonly string[]): Rule => ({ flag, not: a
 
 /** The combinations that no command rejects by itself. A name such as `<id>` is an argument. */
 export const INEFFECTIVE: Readonly<Record<string, readonly Rule[]>> = {
-  up: [not('--guards-port', '--no-guards')],
   'ticket run': [needs('--again', '--once'), needs('--reuse', '--once')],
   'ticket revoke': [not('--key', '--as-operator', '--operator-key')],
   'ticket settle': [not('--key', '--as-operator', '--operator-key')],

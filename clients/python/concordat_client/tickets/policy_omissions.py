@@ -34,7 +34,9 @@ def _omitted(before: Mapping[str, Any], terms: Mapping[str, Any]) -> Iterator[st
             "keys": old["id"] not in old.get("keys", [old["id"]]),
         }
         for new in (each for each in given if each.get("id") == old["id"]):
-            yield from (f"{name} of {old.get('name', old['id'])}" for name in matters if matters[name] and name not in new)
+            yield from (
+                f"{name} of {old.get('name', old['id'])}" for name in matters if matters[name] and name not in new
+            )
 
 
 def check_omissions(read_policy: Callable[[], Mapping[str, Any]], terms: Mapping[str, Any]) -> None:
