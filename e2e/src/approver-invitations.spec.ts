@@ -90,7 +90,8 @@ describe('an approver in a closed swarm of four parties', () => {
 
   it('is revoked without a quorum, and her name can be freed and invited again', async () => {
     await Promise.all(parties.slice(2).map((party) => party.stop()));
-    expect(await alpha.run('concordat party revoke alice --timeout-ms 3000')).toContain('only locally');
+    const revoked = await alpha.attempt('concordat party revoke alice --timeout-ms 3000');
+    expect([revoked.exitCode, revoked.out]).toEqual([6, expect.stringContaining('only locally')]);
     await expect(alice.tickets()).rejects.toThrow('ACCESS_ENDED');
     await expect(alice.signIn()).rejects.toThrow('ACCESS_ENDED');
     for (const party of parties.slice(2)) party.start('concordat run');

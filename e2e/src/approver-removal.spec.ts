@@ -152,7 +152,7 @@ describe('a party', () => {
   it('ends all devices locally without a quorum', async () => {
     const second = await (await invite('bob')).enrol();
     await Promise.all(parties.slice(2).map((party) => party.stop()));
-    await expectEnd('concordat party revoke bob --timeout-ms 3000', 0, 'can still vote with alpha/bob-2.');
+    await expectEnd('concordat party revoke bob --timeout-ms 3000', 6, 'can still vote with alpha/bob-2.');
     await expectEnd('concordat party remove-person bob --timeout-ms 3000', 3, 'repeat this command');
     await expect(second.signIn()).rejects.toThrow('ACCESS_ENDED');
   });

@@ -34,6 +34,8 @@ describe('the commands, with a policy that takes the cost from the arguments', (
     expect(await page.json()).toMatchObject({ ticket: { rule: 1, cost_from: '/cents', unit: { name: 'EUR' } } });
     const shown = /state +granted[^]*amount +50.01 EUR \(the argument at \/cents\)/;
     expect((await ticket(`vote ${id} approve --key`, at('ann'))).out).toMatch(shown);
+    const settled = await ticket(`settle ${id} done --cost 1`);
+    expect([settled.exitCode, settled.err]).toEqual([2, expect.stringContaining('charged 5001: remove --cost')]);
     expect((await ticket(`show ${id}`)).out).toMatch(shown);
   });
 

@@ -64,6 +64,15 @@ export const MCP_PROXY = [
     ],
   },
   {
+    name: 'mcp-proxy-misspelt-rule',
+    section: '15',
+    rule: 'A misspelt rule does not let a later rule pass the real tool.',
+    patches: [patch('agent-tools/proxy/tool-check', 'if (mayBeMeant)', 'if (false)')],
+    killers: [
+      test('agent-tools/proxy/relay', 'refuses all calls if a misspelt rule would let a later one pass the real tool'),
+    ],
+  },
+  {
     name: 'mcp-proxy-misspelt-tool',
     section: '15',
     rule: 'A misspelt name does not leave a tool unprotected.',

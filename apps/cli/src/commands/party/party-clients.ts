@@ -229,7 +229,8 @@ async function revoke(client: NamedClient, _options: ClientOptions, output: Outp
           `To let it continue with a new key, run \`concordat client replace-key ${argumentsOf(client)}\`. A passkey needs a new invitation instead.`,
         ]),
   ];
-  return { ...result, lines };
+  // The other members still accept the client's key.
+  return { ...result, lines, exitCode: result.deferred === undefined ? EXIT.done : EXIT.pending };
 }
 
 async function free({ sponsor, name, fullName }: NamedClient, { deleteShared }: ClientOptions): Promise<Report> {

@@ -1,3 +1,4 @@
+import type { Ticket } from '@concordat/client';
 import { linksText, voteLinks } from '@concordat/client/internal';
 import { type End, ENDS } from '@concordat/shared-state';
 import { EXIT, usageError, withArguments, withEqual, type ExitCode } from '@concordat/tooling';
@@ -151,6 +152,18 @@ async function revoke(id: number, options: EndOptions, session: Session): Promis
   return EXIT.done;
 }
 
+/** Members replace a reported cost if the policy derives it, because an executor's report must not fail. */
+function checkCost(
+  ticket: Ticket,
+  { outcome, cost }: { readonly outcome: End; readonly cost: number | undefined },
+): void {
+  const charged = outcome === 'no_effect' ? 0 : ticket.cost_max;
+  if (ticket.cost_from !== undefined && cost !== undefined && cost !== charged)
+    throw usageError(
+      `ticket ${ticket.id} takes its cost from the arguments, so it is charged ${charged}: remove --cost.`,
+    );
+}
+
 async function settle(id: number, outcome: End, options: SettleOptions, session: Session): Promise<ExitCode> {
   const { reason, force = false, timeoutMs } = options;
   const end = { outcome, cost: options.cost, reason, early: options.early };
@@ -169,12 +182,14 @@ async function settle(id: number, outcome: End, options: SettleOptions, session:
     options,
     session,
     async ({ tickets }) => {
+      const known = force && end.cost === undefined ? undefined : await tickets.get(id, { timeoutMs });
+      if (known !== undefined) checkCost(known, end);
       // Members accept an outcome from the executor at any time. While the ticket is `started`, the CLI still requires
       // `--force`, because another process with the same signing key may be running the action.
-      const known = force ? undefined : await tickets.get(id, { timeoutMs });
-      if (known?.state === 'started' && known.executor === tickets.id)
+      const isRunning = !force && known?.state === 'started';
+      if (isRunning && known.executor === tickets.id)
         throw stillStarted(known, command([...words, '--force'], signerOf(options)));
-      if (known?.state === 'started' && (signerOf(options) === 'operator' || options.out !== undefined))
+      if (isRunning && (signerOf(options) === 'operator' || options.out !== undefined))
         throw stillStarted(known, undefined);
       return tickets.finish(id, end, { timeoutMs }).catch((thrown: unknown) => {
         throw withEndAdvice(thrown, words, command);
@@ -182,10 +197,6 @@ async function settle(id: number, outcome: End, options: SettleOptions, session:
     },
     signerOf(options),
   );
-  if (end.cost !== undefined && end.cost !== ticket.cost)
-    session.output.warning(
-      `--cost was ignored and ${String(ticket.cost)} was charged, because the policy takes the cost from the arguments.`,
-    );
   session.output.result(ticket, () => stateText(ticket));
   return EXIT.done;
 }

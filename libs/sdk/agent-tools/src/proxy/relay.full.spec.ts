@@ -107,8 +107,8 @@ describe('message relay of the MCP proxy that requires approval for protected to
   it('forwards or denies each call according to a rules file, and strips arguments that the approval does not cover', async () => {
     const rules = [
       { tool: 'set', input: { to: 'on' }, ticket: { kind: 'mcp.set', ignore: ['note'], cost: 5, resource: 'hall' } },
-      { tool: 'sett', deny: 'not here' },
       { tool: 'set', pass: true },
+      { tool: 'sett', deny: 'not here' },
     ];
     const proxy = await scene.proxy({ rules: parseRules({ rules }, 'a test'), requiredTools: [] });
     await proxy.call('', { arguments: { to: 'on', note: 'unseen' }, requestState: 'unseen', inputResponses: 'unseen' });
@@ -119,7 +119,17 @@ describe('message relay of the MCP proxy that requires approval for protected to
     expect(proxy.calls).toEqual([{ to: 'on' }, { to: 'off' }]);
     expect(proxy.server.lines.join()).not.toContain('unseen');
     expect(await scene.ticket('done')).toMatchObject({ cost: 5, resource: 'hall' });
-    expect(proxy.log.join()).toContain('rule 2 matches none');
+    expect(proxy.log.join()).toContain('rule 3 matches none');
+  });
+
+  it('refuses all calls if a misspelt rule would let a later one pass the real tool', async () => {
+    const rules = [
+      { tool: 'sett', ticket: { kind: 'mcp.set' } },
+      { tool: '.*', pass: true },
+    ];
+    const proxy = await scene.proxy({ rules: parseRules({ rules }, 'a test'), requiredTools: [] });
+    expect((await proxy.call()).text).toMatch(/rule 1 matches none.*get, set.*are refused/);
+    expect(proxy.calls).toHaveLength(0);
   });
 
   it('logs the names of unprotected tools that the server does not declare as read-only', async () => {

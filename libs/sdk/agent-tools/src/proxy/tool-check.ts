@@ -49,9 +49,16 @@ export class ToolCheck {
       .then((problem) => {
         if (problem !== undefined) this.options.log(problem);
         this.running = undefined;
-        this.hasPassed = problem === undefined || this.options.requiredTools.length === 0;
+        this.hasPassed = problem === undefined || !this.isNeeded;
         return this.hasPassed ? undefined : problem;
       }));
+  }
+
+  /** False if a misspelt name can only get a call denied, because no rule lets calls pass after one that protects. */
+  private get isNeeded(): boolean {
+    const { rules, requiredTools } = this.options;
+    const first = rules.findIndex(({ pass }) => pass === undefined);
+    return requiredTools.length > 0 || (first >= 0 && rules.slice(first).some(({ pass }) => pass !== undefined));
   }
 
   /** Resolves with the name of each tool, and whether the tool declares itself read-only. */
@@ -80,10 +87,18 @@ export class ToolCheck {
         `--require-approval names ${listed(missing)}, but the server has no such tool. All tool calls are refused ` +
         `until the user corrects the host's configuration. The server's tools are: ${listed(names)}.`
       );
-    for (const [index, { pass, tool }] of rules.entries())
-      if (pass === undefined && !names.some((name) => tool.test(name)))
-        log(`warning: rule ${index + 1} matches none of the server's tools, which are: ${listed(names)}`);
-    const open = names.filter((name) => !tools.get(name) && rules.find(({ tool }) => tool.test(name))?.pass);
+    const writing = names.filter((name) => !tools.get(name));
+    for (const [index, { pass, tool }] of rules.entries()) {
+      if (pass !== undefined || names.some((name) => tool.test(name))) continue;
+      const unmatched = `rule ${index + 1} matches none of the server's tools, which are: ${listed(names)}`;
+      const mayBeMeant = rules
+        .slice(index)
+        .some((later) => later.pass && writing.some((name) => later.tool.test(name)));
+      if (mayBeMeant)
+        return `${unmatched}. A later rule lets tools pass that may write, so all tool calls are refused until the user corrects or removes this rule.`;
+      log(`warning: ${unmatched}`);
+    }
+    const open = writing.filter((name) => rules.find(({ tool }) => tool.test(name))?.pass);
     if (open.length > 0) log(`warning: these tools need no approval, and are not marked as read-only: ${listed(open)}`);
     return undefined;
   }

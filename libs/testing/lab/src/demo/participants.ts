@@ -101,11 +101,14 @@ export class Participants {
     const idOf = (party: Party): string => clientId(nativeHash, this.keys[party].publicKey);
     const operator = await this.as('operator');
     await operator.setBudget(BUDGET.name, BUDGET.limit);
-    await operator.setPolicy({
-      ...{ name: 'payments', kinds: [KIND], budget: BUDGET.name, rule: 'unanimous' },
-      ...{ requesters: [idOf('agent')], approvers: [{ id: idOf('approver') }], executors: [idOf('payer')] },
-      ...(settleMs !== undefined && { settle_ms: settleMs }),
-    });
+    await operator.setPolicy(
+      {
+        ...{ name: 'payments', kinds: [KIND], budget: BUDGET.name, rule: 'unanimous' },
+        ...{ requesters: [idOf('agent')], approvers: [{ id: idOf('approver') }], executors: [idOf('payer')] },
+        ...(settleMs !== undefined && { settle_ms: settleMs }),
+      },
+      { replace: true },
+    );
   }
 
   /**
