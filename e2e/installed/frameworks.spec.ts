@@ -77,7 +77,10 @@ describe('agent frameworks with a running swarm', () => {
 
   async function allow(kind: string, terms: Partial<PolicyTerms> = {}): Promise<void> {
     const roles = { approvers: [{ id: operator.tickets.id!, name: 'finance' }], executors: [executor] };
-    await operator.tickets.setPolicy({ name: kind, kinds: [kind], requesters: 'anybody', rule: 1, ...roles, ...terms });
+    await operator.tickets.setPolicy(
+      { name: kind, kinds: [kind], requesters: 'anybody', rule: 1, ...roles, ...terms },
+      { replace: true },
+    );
   }
 
   /** Returns a script with its own policy. Each turn lists the invoices of the model's calls. */
