@@ -96,7 +96,7 @@ def hold():
     other = reviewer().state
     with ThreadPoolExecutor() as pool, Swarm() as swarm:
         with other.lock("jobs/deploy", ttl=TTL_SECONDS):
-            waiting = pool.submit(swarm.state.lock, "jobs/deploy", ttl=TTL_SECONDS, wait=120, repeat=False)
+            waiting = pool.submit(swarm.state.lock, "jobs/deploy", ttl=TTL_SECONDS, wait=120)
             until(lambda: waiting.done() or other.holders("jobs/deploy")["waiters"])
         lock = waiting.result()
         Path("held").touch()
