@@ -78,6 +78,8 @@ const HEAVY_PARTS = [
   'libs/testing/',
 ];
 const STATE_PARTS = ['libs/features/shared-state/', 'libs/sdk/client/src/state/'];
+/** The check of options throws this class, which imports nothing else of those parts. */
+const STATE_ERROR = 'libs/sdk/client/src/state/state-error-class.ts';
 const PROGRAM_PARTS = ['apps/cli/src/program.ts', 'libs/core/protocol/', 'libs/platform/crypto/'];
 const ALL_PARTS = [...HEAVY_PARTS, ...STATE_PARTS, ...PROGRAM_PARTS];
 const STATE_PACKAGES = ['commander', '@noble/hashes'];
@@ -111,7 +113,8 @@ describe('the code that the CLI loads at startup', () => {
       const sources = loaded?.chunks.flatMap(sourcesOf) ?? [];
       expect(sources).toContain('apps/cli/src/main.ts');
       expect(new Set(sources.flatMap(packageOf))).toEqual(new Set(packages));
-      expect(sources.filter((source) => forbidden.some((part) => source.startsWith(part)))).toEqual([]);
+      const needless = sources.filter((source) => forbidden.some((part) => source.startsWith(part)));
+      expect(needless.filter((source) => source !== STATE_ERROR)).toEqual([]);
     },
   );
 });
@@ -148,7 +151,8 @@ describe('a running CLI process whose JavaScript files are deleted from disk', (
     deleteChunks();
     const response = await call(2, 'tools/call', { name: 'state_get', arguments: { key: 'color' } });
     mcp.stdin.end();
-    expect(await resultOf(mcp)).toEqual(SUCCESS);
+    const { exitCode, err } = await resultOf(mcp);
+    expect([exitCode, err]).toEqual([0, expect.stringMatching(/^concordat: the agent's client id is \S+\n$/)]);
     expect(response).toContain('blue');
   });
 

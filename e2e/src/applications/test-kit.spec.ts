@@ -38,7 +38,7 @@ const PYTHON = `
 import json, sys
 from concordat_client import StateError, Swarm
 for genesis in None, json.load(open(sys.argv[2])):
-    with Swarm(sys.argv[1], genesis=genesis) as swarm:
+    with Swarm(sys.argv[1], genesis=genesis, unverified=genesis is None) as swarm:
         for run in swarm.app("shop").call, swarm.app("shop").query:
             try:
                 run("fail")

@@ -18,7 +18,7 @@ WRITES: list[Callable[[Swarm], object]] = [lambda swarm: swarm.decide(1), lambda
 
 for genesis in json.loads(sys.argv[1]), None:
     for write in WRITES:
-        with Swarm(*sys.argv[2:], genesis=genesis) as client:
+        with Swarm(*sys.argv[2:], genesis=genesis, unverified=genesis is None) as client:
             try:
                 write(client)
                 print("done")
