@@ -55,7 +55,12 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
   it('serves the current client before any member is upgraded', async () => {
     for (const servers of [swarm.members.map(({ url }) => url), swarm.nats.url]) {
       for (const genesis of [genesisToJson(swarm.genesis), undefined]) {
-        const agent = await connect({ servers, genesis, swarm: swarm.genesis.swarm });
+        const agent = await connect({
+          servers,
+          genesis,
+          unverified: genesis === undefined,
+          swarm: swarm.genesis.swarm,
+        });
         const decisions = await Promise.all([1, 2, 3].map((value) => agent.decide(value))).finally(() => agent.close());
         expect(decisions.map(({ value }) => value)).toEqual([1, 2, 3]);
       }

@@ -88,7 +88,10 @@ export class Cell {
     const executors = [this.as('executor').id!];
     const approvers = [{ id: this.as(this.approver).id!, name: this.approver }];
     const roles = { requesters: executors, approvers, executors };
-    await this.as('operator').setPolicy({ name: this.policyName, kinds: [this.kind], rule: 1, ...roles, ...terms });
+    await this.as('operator').setPolicy(
+      { name: this.policyName, kinds: [this.kind], rule: 1, ...roles, ...terms },
+      { replace: true },
+    );
   }
 
   /** Returns the scenario's tickets, newest first. */

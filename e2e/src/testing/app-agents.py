@@ -20,7 +20,7 @@ def failure(call, *args, **options):
 
 
 def blocking():
-    with Swarm(server, genesis=genesis) as swarm:
+    with Swarm(server, genesis=genesis, unverified=genesis is None) as swarm:
         app = swarm.app("counter")
         before = app.queries.total()
         changes = app.watch()
@@ -39,7 +39,7 @@ def blocking():
 
 
 async def concurrent():
-    async with AsyncSwarm(server, genesis=genesis) as swarm:
+    async with AsyncSwarm(server, genesis=genesis, unverified=genesis is None) as swarm:
         app = swarm.app((await swarm.apps.get("counter"))["name"])
         before = await app.queries.total()
         revision = (await swarm.state.get("a"))["revision"]
