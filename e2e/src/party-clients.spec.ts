@@ -7,6 +7,8 @@ import { freePort, freePortRange } from './testing/free-port';
 
 const INIT = 'concordat party init name --host host --no-guards';
 const FOUND = 'concordat party found --swarm prod *.party.json';
+/** A revocation exits with 6 until a quorum has ordered it. */
+const OR_PENDING = ' || [ $? = 6 ]';
 
 jest.setTimeout(300_000);
 const shell = new EmptyFolder();
@@ -66,7 +68,7 @@ describe('the clients of four parties', () => {
     await until('the member responds', () => alpha.call('health'));
     for (const line of ['grant kept', 'grant gone', 'revoke gone']) {
       const { exitCode, err } = await alpha.attempt(`concordat party ${line} --timeout-ms 500`);
-      expect([exitCode, err]).toEqual([0, expect.stringContaining('only locally')]);
+      expect([exitCode, err]).toEqual([line.startsWith('revoke') ? 6 : 0, expect.stringContaining('only locally')]);
     }
     expect(await put(alpha, 'gone')).toBe('UNAUTHENTICATED');
     for (const party of [beta, gamma]) party.start('concordat run');
@@ -132,7 +134,9 @@ describe('the clients of four parties', () => {
 describe('the clients of one party', () => {
   let solo: Party;
   const each = (command: string, names: readonly string[]): Promise<unknown> =>
-    Promise.all(names.map((name) => solo.run(`concordat party ${command} ${name}`)));
+    Promise.all(
+      names.map((name) => solo.run(`concordat party ${command} ${name}${command === 'revoke' ? OR_PENDING : ''}`)),
+    );
   beforeAll(async () => {
     solo = await create('solo');
     await solo.run(FOUND);
@@ -196,10 +200,12 @@ describe('the clients of one party', () => {
   it("are listed and revoked from a successor's new directory", async () => {
     await solo.run('concordat snapshot save last.snapshot');
     await solo.stop();
-    await expect(solo.run(`${FOUND} --swarm other`)).rejects.toThrow('--abandon');
+    await expect(solo.run(FOUND.replace('prod', 'other'))).rejects.toThrow('--abandon');
     await solo.run('mkdir .old', 'mv * .old');
     await solo.init(INIT);
-    await solo.run(`${FOUND} --swarm next --from-snapshot .old/last.snapshot --stopped-at $(date -u +%FT%TZ)`);
+    await solo.run(
+      `${FOUND.replace('prod', 'next')} --from-snapshot .old/last.snapshot --stopped-at $(date -u +%FT%TZ)`,
+    );
     solo.start('concordat run');
     await settled(solo);
     expect(await solo.run('concordat party show')).toMatch(/clients.*admin.*old/);

@@ -73,7 +73,9 @@ describe.each(recordingsWith('key-record.json'))('the data of release $release w
     await expect(tickets.request({ ...transfer, arguments: { cents: 1 } })).rejects.toMatchObject({
       code: 'KEY_REUSED',
     });
-    expect(await execute(operator, record, transfer.arguments, effect)).toMatchObject({ repeated: true });
+    await expect(execute(operator, record, transfer.arguments, effect)).rejects.toMatchObject({
+      code: 'RESULT_UNAVAILABLE',
+    });
     expect(effect).not.toHaveBeenCalled();
     await execute(operator, await tickets.request({ ...transfer, key: 'transfer-2' }), transfer.arguments, effect);
     expect(effect).toHaveBeenCalledTimes(1);

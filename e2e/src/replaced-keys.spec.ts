@@ -137,7 +137,7 @@ describe('a restricted agent whose key is replaced', () => {
 
   it('pays no invoice again, and does not return a rejected one to the approvers', async () => {
     const rejected = await ticketOf(3);
-    await pay(next, 1, 300);
+    await expect(pay(next, 1, 300)).rejects.toMatchObject({ code: 'RESULT_UNAVAILABLE' });
     await expect(pay(next, 2, 500)).rejects.toMatchObject({ code: 'STILL_WAITING' });
     await expect(pay(next, 3, 500)).rejects.toMatchObject({ code: 'REJECTED', ticket: { id: rejected.id } });
     expect(paid).toEqual([1]);

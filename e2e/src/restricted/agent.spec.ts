@@ -181,7 +181,10 @@ describe('a restricted agent', () => {
     await allow('renamed');
     const line = 'ticket run --kind renamed --cost-max 0 --once k --wait 0ms -- true';
     await expect(run(line)).rejects.toThrow('waiting');
-    await operator.tickets.setPolicy({ name: 'renamed', kinds: [], rule: 0, requesters: [], executors: [] });
+    await operator.tickets.setPolicy(
+      { name: 'renamed', kinds: [], rule: 0, requesters: [], executors: [] },
+      { replace: true },
+    );
     await allow('renamed', 'successor');
     await expect(run(line)).rejects.toThrow('waiting');
     await approve('renamed');
