@@ -56,7 +56,11 @@ describe('a swarm set up as in the operations runbook, with TLS, NATS credential
   );
 
   it.each([
-    ['token', '--from operator/context.json', 'a token is required'],
+    [
+      'token',
+      '--genesis operator/genesis.json --server https://node-0:8002 --ca operator/ca.pem',
+      'a token is required',
+    ],
     [
       'CA',
       '--genesis operator/genesis.json --server https://node-0:8002 --token-file token.txt',
