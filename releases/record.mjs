@@ -105,9 +105,12 @@ async function decisionsAt(url) {
   return decisions.reverse();
 }
 
-/** The diagnostic logs of the processes and of LevelDB, and the bank's payments, are not part of the stored data. */
+/**
+ * The diagnostic logs of the processes and of LevelDB, and the bank's payments, are not part of the stored data. A
+ * .gitignore would keep the recording out of git.
+ */
 const UNRECORDED =
-  /^(LOG(\.old)?|payments\.txt|(node-\d+|member|nats.*|validator|orchestrator|security-monitor|memory-logger)\.log)$/;
+  /^(\.gitignore|LOG(\.old)?|payments\.txt|(node-\d+|member|nats.*|validator|orchestrator|security-monitor|memory-logger)\.log)$/;
 
 /** Deletes the command's code caches and the unrecorded files. Throws if another file contains one of `paths`. */
 function cleanUp(folder, paths) {
