@@ -58,7 +58,8 @@ export class UpProcess {
   }
 
   get pid(): number {
-    return this.child.pid ?? 0;
+    if (this.child.pid === undefined) throw new Error('`up` has not started');
+    return this.child.pid;
   }
 
   /** Waits for the `ready` event. Rejects with the error output if `up` does not start. */
