@@ -95,7 +95,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
         await party.stop();
         install(party, ROOT);
         await party.run('concordat party renew');
-        party.start('concordat party run');
+        party.start('concordat run');
         await serving(party);
       }
       for (const party of parties) {
@@ -153,7 +153,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
     });
 
     it('revokes a token that the release granted', async () => {
-      await alpha.run('concordat client revoke agent');
+      await alpha.run('concordat party revoke agent');
       expect(await alpha.call('cluster/status', undefined, alpha.read('agent/token'))).toMatchObject({
         error: { code: 'UNAUTHENTICATED' },
       });

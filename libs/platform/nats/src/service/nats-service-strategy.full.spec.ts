@@ -214,7 +214,7 @@ describe('error handling in a NATS service', () => {
       return member === undefined ? { replyHeaders: { Challenge: 'c' } } : { member };
     };
     const ask = async (from: string) => {
-      const options = { timeoutMs: 5_000, headers: { From: from } };
+      const options = { timeoutMs: 5_000, headers: from === '' ? {} : { From: from } };
       const { error, header } = await bus.request('bft.s1.api.cluster.status.n1', new Uint8Array(0), options);
       return [error?.status, header?.('Challenge')];
     };
