@@ -450,7 +450,8 @@ class Tickets:
             raise refusal("INVALID_FIELD", "terms: must be a dictionary with the fields of a policy")
         terms = with_remember_ms(terms)
         if any(terms.get(field) is not None for field in ("remember_ms", "shrink_early")):
-            self._session().require_protocol("key_records", "policies with remember_ms or shrink_early", timeout)
+            subject = "policies with remember_ms, shrink_early or a short keep_ms"
+            self._session().require_protocol("key_records", subject, timeout)
         for feature, subject in _features_of(terms):
             self._session().require_protocol(feature, subject, timeout)
         if replace is not True and isinstance(terms.get("name"), str):

@@ -182,12 +182,13 @@ export function describeCallHistory(protocol: number): void {
   });
 
   describe('an identical call after the swarm has forgotten its ticket', () => {
-    const FORGETFUL = { keep_ms: 500, remember_ms: 0 };
+    // Protocol 4 remembers no keys.
+    const FORGETFUL = protocol === 4 ? {} : { remember_ms: 0 };
 
     /** Deletes the ended tickets, and starts a proxy whose policy does not allow reuse. */
     async function later(proxy: TestProxy): Promise<TestProxy> {
       await proxy.stop();
-      scene.member.advance(1000);
+      scene.member.shrink();
       expect(await scene.states()).toEqual([]);
       return start();
     }
