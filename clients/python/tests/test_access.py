@@ -98,7 +98,7 @@ class Credentials(Parties):
         async def frames() -> list[Any]:
             async with serve(echo, "127.0.0.1", 0, ssl=self_signed(self.cas[1])) as server:
                 self.listed[1]["url"] = f"https://127.0.0.1:{next(iter(server.sockets)).getsockname()[1]}"
-                return [frame async for frame in self.with_token().events("agent")]
+                return [frame async for frame in self.with_token().events("agent", ["threat"])]
 
         self.own.stop()
         (frame,) = asyncio.run(frames())
