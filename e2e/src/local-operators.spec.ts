@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GUARD_ROLES } from '@concordat/guards';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
 import { exitCodesWith, newKeyOption, PENDING, untilGuardIsHealthy } from './testing/operator-commands';
@@ -57,6 +58,8 @@ describe('a local swarm in which two of three operators must approve admin chang
       up = await up.restart(() => {
         for (const owner of ['guards/security-monitor', 'node-1']) writeFileSync(file(`${owner}/key.json`), '{');
       });
+      // Without node-1, the quorum needs all other members.
+      await until('node-0 is ready', async () => (await fetch(`${up.urlOf('node-0')}/readyz`)).ok);
       expect(await run('replace-node', '--node-id', 'node-1')).toMatchObject({
         exitCode: 0,
         body: { node_id: 'node-1' },
