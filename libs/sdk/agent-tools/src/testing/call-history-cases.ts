@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { actionDigest } from '@concordat/client';
 import { LATEST_MAX } from '@concordat/client/internal';
+import { supports } from '@concordat/protocol';
 import { sha256 } from '@concordat/tooling';
 import { parseRules } from '../hook/rules';
 import { DONE, ProxyScene, type TestProxy } from './proxy-scene';
@@ -182,8 +183,7 @@ export function describeCallHistory(protocol: number): void {
   });
 
   describe('an identical call after the swarm has forgotten its ticket', () => {
-    // Protocol 4 remembers no keys.
-    const FORGETFUL = protocol === 4 ? {} : { remember_ms: 0 };
+    const FORGETFUL = supports(protocol, 'keyRecords') ? { remember_ms: 0 } : {};
 
     /** Deletes the ended tickets, and starts a proxy whose policy does not allow reuse. */
     async function later(proxy: TestProxy): Promise<TestProxy> {
