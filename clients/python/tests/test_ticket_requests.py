@@ -69,6 +69,12 @@ class TicketRequests(TwoMembers):
         for terms, days in ({"keep_ms": 1000}, 400), ({"keep_ms": 1000, "remember_ms": 0}, 0):
             self.assertEqual(with_remember_ms(terms)["remember_ms"], days * 24 * 3600 * 1000)
 
+    def test_a_policy_cannot_have_a_short_keep_ms_before_protocol_5(self) -> None:
+        self.first.answer = executing(lambda _: {"entry": None})
+        terms = {"name": "p", "kinds": [], "requesters": [], "executors": [], "rule": 0, "keep_ms": 1000}
+        with self.assertRaisesRegex(StateError, "keep_ms below 30 days require protocol 5.*member upgrade"):
+            self.swarm().tickets.set_policy(terms)
+
     def test_a_wait_ignores_changes_to_other_tickets(self) -> None:
         self.first.answer = lambda call: watched(call, started(id=51, state="refused"), started(state="granted"))
         self.assertEqual(self.swarm().tickets.wait(started(state="asked"))["state"], "granted")

@@ -450,7 +450,7 @@ class Tickets:
             raise refusal("INVALID_FIELD", "terms: must be a dictionary with the fields of a policy")
         terms = with_remember_ms(terms)
         if any(terms.get(field) is not None for field in ("remember_ms", "shrink_early")):
-            subject = "policies with remember_ms, shrink_early or a short keep_ms"
+            subject = "policies with remember_ms, shrink_early or a keep_ms below 30 days"
             self._session().require_protocol("key_records", subject, timeout)
         for feature, subject in _features_of(terms):
             self._session().require_protocol(feature, subject, timeout)

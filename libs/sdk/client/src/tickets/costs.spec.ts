@@ -69,3 +69,12 @@ describe.each([6, 7])('in protocol %i', (protocol) => {
     });
   });
 });
+
+it('before protocol 5, a policy cannot have a `keep_ms` below 30 days', async () => {
+  const { tickets } = new StateLink(4, new EpochHistory('a', 4)).client(OPERATOR.privateKey);
+  const terms = { name: 'p', kinds: [], requesters: [], executors: [], rule: 0 };
+  await expect(tickets.setPolicy({ ...terms, keep_ms: 30 * DAY_MS - 1 })).rejects.toThrow(
+    /keep_ms below 30 days requires protocol 5.*member upgrade/,
+  );
+  expect(await tickets.setPolicy({ ...terms, keep_ms: 30 * DAY_MS })).toMatchObject({ keep_ms: 30 * DAY_MS });
+});

@@ -446,7 +446,11 @@ export class SwarmTickets {
     const terms = withRememberMs(given);
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
     if ((terms.remember_ms ?? terms.shrink_early) !== undefined)
-      await this.requireProtocol('keyRecords', 'a policy with remember_ms, shrink_early or a short keep_ms', options);
+      await this.requireProtocol(
+        'keyRecords',
+        'a policy with remember_ms, shrink_early or a keep_ms below 30 days',
+        options,
+      );
     if ((terms.cost_from ?? terms.tiers ?? terms.unit) !== undefined)
       await this.requireProtocol('derivedCosts', 'a policy with cost_from, tiers or a unit', options);
     // The terms are not validated yet.
