@@ -146,7 +146,11 @@ async function list(file: string | undefined, options: TicketsOptions, session: 
   );
   format.end(checked);
   for (const warning of listWarnings(checked, (file ?? options.export) !== undefined)) session.output.warning(warning);
-  return requireWhole([...listOmissions(checked), ...(format.omissions ?? [])], options, session.output);
+  // An export has every ticket, so its table is only a preview.
+  const isPreview = options.export !== undefined;
+  const { omissions: cutRows = [] } = format;
+  if (isPreview) for (const warning of cutRows) session.output.warning(warning);
+  return requireWhole([...listOmissions(checked), ...(isPreview ? [] : cutRows)], options, session.output);
 }
 
 /** Verifies an exported list and prints the verdict, for `concordat audit log verify`. */
