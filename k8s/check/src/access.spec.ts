@@ -23,7 +23,7 @@ function provisioned({ objects }: RenderedChart): string {
     .flatMap(containersOf)
     .find(({ name }) => name === 'provision')!;
   const out = mkdtempSync('identities-');
-  execFileSync(process.execPath, [CLI, ...args, `--out=${out}`]);
+  execFileSync(process.execPath, [CLI, ...args.map((each) => each.replace(/^--out=.*/, `--out=${out}`))]);
   return out;
 }
 
