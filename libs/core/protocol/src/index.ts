@@ -113,6 +113,8 @@ export {
 } from './epochs/operators';
 export {
   FIRST_PROTOCOL,
+  isServed,
+  OLDEST_SERVED_PROTOCOL,
   PROTOCOL_VERSION,
   protocolOf,
   supports,

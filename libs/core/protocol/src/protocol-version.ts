@@ -1,9 +1,14 @@
 /**
- * The newest protocol version that this build supports. The build also supports all older versions (Spec §7.10). A
- * release that changes how anything is validated, executed or signed must increase this number. It must apply the
- * change only in epochs that use the new version.
+ * The newest protocol version that this build supports (Spec §7.10). A release that changes how anything is validated,
+ * executed or signed must increase this number. It must apply the change only in epochs that use the new version.
  */
 export const PROTOCOL_VERSION = 7;
+
+/**
+ * The oldest protocol under which members serve callers: that of the previous release, which a rolling upgrade needs.
+ * Members migrate a swarm on an older protocol to this one.
+ */
+export const OLDEST_SERVED_PROTOCOL = 6;
 
 /**
  * The first protocol of each feature (Spec §7.10). Every feature has its own row, also if others have the same number.
@@ -140,6 +145,10 @@ interface MemberProtocols {
 /** Returns the protocol of an epoch: the newest that all its members support. */
 export const protocolOf = ({ members }: MemberProtocols): number =>
   Math.min(...members.map(({ protocol }) => protocol));
+
+/** Returns true if members serve callers under a protocol, or in an epoch. */
+export const isServed = (protocol: number | MemberProtocols): boolean =>
+  (typeof protocol === 'number' ? protocol : protocolOf(protocol)) >= OLDEST_SERVED_PROTOCOL;
 
 /** Returns true if a protocol, or the protocol of an epoch, has a feature. */
 export const supports = (protocol: number | MemberProtocols, feature: ProtocolFeature): boolean =>
