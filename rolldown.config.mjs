@@ -224,8 +224,9 @@ function forCommand(app, name) {
 const forApp = (app) =>
   Object.keys(BUNDLES[app]).map((name) => (app === 'apps/cli' ? forCommand : forService)(app, name));
 
-const NODE_CLIENT = forNode(
-  { index: 'libs/sdk/client/src/package-entry.ts' },
+/** The bundle of the client and the verifiers. scripts/bundle.mjs writes the entries that re-export it. */
+export const NODE_CLIENT = forNode(
+  { bundle: 'libs/sdk/client/src/bundle.ts' },
   'libs/sdk/client/tsconfig.json',
   'dist/client',
 );
@@ -269,7 +270,7 @@ const ADAPTER_BUNDLES = Object.keys(ADAPTERS).flatMap((name) => [
  */
 const BESIDE_TEST_KIT = {
   '@concordat/client': './index.cjs',
-  '@concordat/client/package': './index.cjs',
+  '@concordat/client/bundle': './bundle.cjs',
   './state-error-class': './index.cjs',
   '../state/state-error-class': './index.cjs',
   './schemas': './testing-schemas.cjs',

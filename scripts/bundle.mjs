@@ -1,10 +1,17 @@
 // `node scripts/bundle.mjs PROJECT` writes the bundles of one project to dist.
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rolldown } from 'rolldown';
-import { CLIENT_NATIVE, PROJECTS } from '../rolldown.config.mjs';
+import { build, rolldown } from 'rolldown';
+import { CLIENT_NATIVE, NODE_CLIENT, PROJECTS } from '../rolldown.config.mjs';
 import { ROOT } from './ensure.mjs';
+import { commonJsExports, moduleExports } from './packages/entry-files.mjs';
 import { recordBundled, writeNotices } from './packages/third-party.mjs';
+
+/** @type {(input: string) => Promise<string[]>} */
+async function namesExportedBy(input) {
+  const { output } = await build({ ...NODE_CLIENT, input, output: { codeSplitting: false }, write: false });
+  return output[0].exports;
+}
 
 /** Writes the files of a project that the bundler does not produce. */
 const ADDITIONS = {
@@ -15,15 +22,18 @@ const ADDITIONS = {
     for (const name of ['index.html', 'page.css']) copy(`approver/${name}`, `approve/${name}`);
     copy('icon.svg', 'approve/icon.svg');
   },
-  client(chunks) {
+  async client(chunks) {
+    const write = (name, text) => writeFileSync(join(ROOT, 'dist/client', name), text);
     // Write each ES module entry as an explicit list of re-exports from the CommonJS bundle. With `export *`, Node.js
     // would infer the names from the bundle's text, and would also export names from bundled packages. A separate ES
     // module bundle would contain a second copy of each class, which breaks `instanceof`.
-    for (const name of ['index', 'testing']) {
-      const { exports } = chunks.find(({ fileName }) => fileName === `${name}.cjs`);
-      const entry = `export {\n  ${exports.join(',\n  ')},\n} from './${name}.cjs';\n`;
-      writeFileSync(join(ROOT, `dist/client/${name}.mjs`), entry);
+    for (const entry of ['index', 'verify']) {
+      const names = await namesExportedBy(`libs/sdk/client/src/${entry}.ts`);
+      write(`${entry}.cjs`, commonJsExports(names, './bundle.cjs'));
+      write(`${entry}.mjs`, moduleExports(names, './bundle.cjs'));
     }
+    const { exports } = chunks.find(({ fileName }) => fileName === 'testing.cjs');
+    write('testing.mjs', moduleExports(exports, './testing.cjs'));
     writeNotices('dist/client', { name: '@concordat/client', projects: ['client'], installed: CLIENT_NATIVE });
   },
 };
@@ -41,4 +51,4 @@ for (const { output, ...input } of PROJECTS[project]) {
   await bundle.close();
 }
 recordBundled(project, chunks);
-ADDITIONS[project]?.(chunks);
+await ADDITIONS[project]?.(chunks);

@@ -67,7 +67,7 @@ describe('the test kit of the installed client', () => {
   it("comes with the engine's licence, and is not part of the other entries", () => {
     const installed = (name: string): string => folder.read(`node_modules/@concordat/client/${name}`);
     expect(installed('THIRD-PARTY-LICENSES.txt')).toContain('Fabrice Bellard');
-    const entries = ['index.cjs', 'browser.mjs', 'testing.cjs'];
+    const entries = ['bundle.cjs', 'browser-bundle.mjs', 'testing.cjs'];
     expect(entries.filter((name) => installed(name).includes('quickjs.wasm'))).toEqual(['testing.cjs']);
   });
 });

@@ -14,42 +14,30 @@ beforeAll(async () => {
 });
 afterAll(() => EmptyFolder.removeAll());
 
-/** Returns the names of the root, and those of `/verify` that have the same value in the root. */
-async function loaded(load: string, condition: string): Promise<{ root: string[]; verifiers: string[] }> {
+/** Returns the names that an installed entry exports. */
+async function loaded(load: string, entry: string, condition: string): Promise<string[]> {
   const program = `import { createRequire } from 'node:module';
     const require = createRequire(import.meta.url);
     process.on('warning', () => process.exit(1));
-    const root = await import('${ROOT}');
-    const verify = ${load}('${VERIFY}');
-    const verifiers = Object.keys(verify).filter((name) => verify[name] === root[name]).sort();
-    console.log(JSON.stringify({ root: Object.keys(root), verifiers }));`;
+    console.log(JSON.stringify(Object.keys(${load}('${entry}')).sort()));`;
   writeFileSync(folder.file('load.mjs'), program);
-  const printed = await folder.run('node', `--conditions=${condition}`, 'load.mjs');
-  return JSON.parse(printed) as { root: string[]; verifiers: string[] };
+  return JSON.parse(await folder.run('node', `--conditions=${condition}`, 'load.mjs')) as string[];
 }
 
-/** Returns the names that an editor strikes through in an import. Fails if the import does not compile. */
-function struckThrough(names: readonly string[], from: string, file: string, settings: object): string[] {
+/** Returns the names whose import does not compile. */
+function undeclared(names: readonly string[], from: string, file: string, settings: object): string[] {
   const path = folder.file(file);
   const text = `import { ${names.join(', ')} } from '${from}';`;
   writeFileSync(path, text);
   const { options } = ts.convertCompilerOptionsFromJson({ ...settings, lib: ['es2022'], types: [] }, folder.path);
-  const editor = ts.createLanguageService({
-    ...ts.sys,
-    useCaseSensitiveFileNames: () => true,
-    getCompilationSettings: () => options,
-    getDefaultLibFileName: ts.getDefaultLibFilePath,
-    getScriptFileNames: () => [path],
-    getScriptSnapshot: (name) => ts.ScriptSnapshot.fromString(ts.sys.readFile(name) ?? ''),
-    getScriptVersion: () => '',
-  });
-  expect(editor.getSemanticDiagnostics(path).map(({ messageText }) => messageText)).toEqual([]);
-  const found = editor.getSuggestionDiagnostics(path).filter(({ reportsDeprecated }) => reportsDeprecated);
-  return found.map(({ start, length }) => text.slice(start, start + length));
+  const program = ts.createProgram([path], options);
+  const errors = program.getSemanticDiagnostics(program.getSourceFile(path));
+  return errors.map(({ start = 0, length = 0 }) => text.slice(start, start + length));
 }
 
-it.each(['await import', 'require'])('/verify has the same objects as the root with `%s`', async (load) => {
-  expect((await loaded(load, 'node')).verifiers).toEqual(Object.keys(verify).sort());
+it.each(['await import', 'require'])('each entry has exactly its own values with `%s`', async (load) => {
+  expect(await loaded(load, ROOT, 'node')).toEqual(Object.keys(client).sort());
+  expect(await loaded(load, VERIFY, 'node')).toEqual(Object.keys(verify).sort());
 });
 
 it.each([
@@ -57,11 +45,13 @@ it.each([
   ['CommonJS', 'names.cts', 'node', NODE_NEXT],
   ['CommonJS with node10 resolution', 'names.ts', 'node', { module: 'commonjs', moduleResolution: 'node10' }],
   ['a browser', 'names.mts', 'browser', { ...NODE_NEXT, customConditions: ['browser'] }],
-])('an editor shows exactly the old exports of the root as deprecated in %s', async (_, file, condition, settings) => {
-  const { root, verifiers } = await loaded('await import', condition);
+])('the types of each entry declare its values, and no others, in %s', async (_, file, condition, settings) => {
+  const root = await loaded('await import', ROOT, condition);
+  const verifiers = await loaded('await import', VERIFY, condition);
+  expect(root).toContain('connect');
   expect(verifiers).toContain('verifyReceipt');
-  expect(struckThrough(root, ROOT, file, settings)).toEqual(root.filter((name) => !(name in client)));
-  expect(struckThrough(verifiers, VERIFY, file, settings)).toEqual([]);
+  expect(undeclared([...root, ...verifiers], ROOT, file, settings)).toEqual(verifiers);
+  expect(undeclared([...root, ...verifiers], VERIFY, file, settings)).toEqual(root);
 });
 
 it('each subpath has types with node10 resolution, which ignores the exports map', () => {

@@ -76,7 +76,7 @@ describe('the installed @concordat/client', () => {
   it('exports the same names and classes in ESM and CommonJS', async () => {
     const built = await folder.run('node', '-p', 'Object.keys(require(process.argv[1])).join()', BUNDLE);
     const names = built.split(',').sort();
-    expect(names).toEqual(expect.arrayContaining(['connect', 'verifyDecision', 'openSums', 'guarded']));
+    expect(names).toEqual(expect.arrayContaining(['connect', 'withTicket']));
     const seen: unknown = JSON.parse(await runIn(folder, 'both.mjs', BOTH_WAYS));
     expect(seen).toEqual({ imported: names, required: names, isRecognized: true });
   });

@@ -1,9 +1,8 @@
 // Sample programs that use the clients. The programs are strings that tests write to an installation's directory, so
 // that their imports resolve to the installed packages and not to this checkout.
 
-// The deprecated `genesisFromJson` of the root shows that the types of both entries fit together.
-const NAMES = '{ connect, genesisFromJson }';
-const VERIFIERS = '{ portablePrimitives, verifyDecision }';
+const NAMES = '{ connect }';
+const VERIFIERS = '{ genesisFromJson, portablePrimitives, verifyDecision }';
 export const IMPORT = `import ${NAMES} from '@concordat/client';
 import ${VERIFIERS} from '@concordat/client/verify';`;
 export const REQUIRE = `const ${NAMES} = require('@concordat/client');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ADAPTERS, CLIENT_NATIVE } from '../../rolldown.config.mjs';
 import { ROOT } from '../ensure.mjs';
 import { declarationsOf } from './declarations.mjs';
-import { commonJsExports, moduleExports, rootTypes, typeExports } from './entry-files.mjs';
+import { moduleExports, typeExports } from './entry-files.mjs';
 import { MANIFEST, readText, VERSION } from './manifest.mjs';
 import { LICENSES, SBOM } from './third-party.mjs';
 
@@ -81,30 +81,36 @@ const nodeFiles = (name, declarations) => ({
   [`${name}.d.mts`]: `export * from './${name}.cjs';\n`,
 });
 
+const valuesOf = (exported) => exported.filter(({ isValue }) => isValue).map(({ name }) => name);
+const typesOf = (exported) => exported.filter(({ isValue }) => !isValue);
+
 /** Writes the package `@concordat/client` from the last build into an empty directory. */
 export async function stageClient(folder) {
   const { texts, exportsOf } = await declarationsOf(
-    ['package-entry.ts', 'browser-client.ts'].map(source),
+    ['bundle.ts', 'browser-client.ts'].map(source),
     Object.values(ENTRIES),
   );
   const [node, browser, ...subpaths] = texts;
   const verifiers = exportsOf(source('verify.ts'));
   const portableVerifiers = exportsOf(source('portable-verifiers.ts'));
-  const current = { root: exportsOf(source('index.ts')), verifiers };
+  // The root also has the verifiers' types, because its methods return some of them.
+  const root = [...exportsOf(source('index.ts')), ...typesOf(verifiers)];
+  const browserRoot = exportsOf(source('browser-client.ts')).filter(
+    ({ name }) => !valuesOf(portableVerifiers).includes(name),
+  );
   const files = {
     'package.json': `${JSON.stringify(CLIENT_MANIFEST, null, 2)}\n`,
     ...Object.fromEntries([SBOM, LICENSES].map((name) => [name, built(name)])),
     'types.d.cts': node,
     'testing-schemas.cjs': built('testing-schemas.cjs'),
-    ...nodeFiles('index', rootTypes(exportsOf(source('package-entry.ts')), './types.cjs', current)),
-    'verify.cjs': commonJsExports(verifiers, './index.cjs'),
-    'verify.mjs': moduleExports(verifiers, './index.mjs'),
-    'verify.d.cts': typeExports(verifiers, './types.cjs'),
-    'verify.d.mts': typeExports(verifiers, './types.cjs'),
-    'browser.mjs': built('concordat-client.mjs'),
+    'bundle.cjs': built('bundle.cjs'),
+    ...nodeFiles('index', typeExports(root, './types.cjs')),
+    ...nodeFiles('verify', typeExports(verifiers, './types.cjs')),
+    'browser-bundle.mjs': built('concordat-client.mjs'),
     'browser-types.d.mts': browser,
-    'browser.d.mts': rootTypes(exportsOf(source('browser-client.ts')), './browser-types.mjs', current),
-    'browser-verify.mjs': moduleExports(portableVerifiers, './browser.mjs'),
+    'browser.mjs': moduleExports(valuesOf(browserRoot), './browser-bundle.mjs'),
+    'browser.d.mts': typeExports(browserRoot, './browser-types.mjs'),
+    'browser-verify.mjs': moduleExports(valuesOf(portableVerifiers), './browser-bundle.mjs'),
     'browser-verify.d.mts': typeExports(portableVerifiers, './browser-types.mjs'),
   };
   for (const [at, name] of SUBPATHS.entries()) Object.assign(files, nodeFiles(name, subpaths[at]));

@@ -111,7 +111,7 @@ function flatten(program, entry, main) {
   const statements = [];
   for (const [symbol, name] of names) {
     if (imported.has(symbol))
-      statements.unshift(`import type { ${imported.get(symbol)} as ${name} } from './index.cjs';`);
+      statements.unshift(`import type { ${imported.get(symbol)} as ${name} } from './types.cjs';`);
     else statements.push(...symbol.declarations.map(statementOf).map(copy));
   }
   return `${statements.join('\n')}\n\nexport { ${exported.join(', ')} };\n`;
@@ -120,8 +120,7 @@ function flatten(program, entry, main) {
 /**
  * @typedef {object} Exported
  * @property {string} name
- * @property {'type' | 'class' | 'value'} kind
- * @property {boolean} isDeprecated whether its declaration has the tag
+ * @property {boolean} isValue false for a type
  */
 
 /** @returns {Exported[]} */
@@ -130,9 +129,7 @@ function listExports(program, file) {
   return checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file))).map((symbol) => {
     const target = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
     const isValue = target.flags & ts.SymbolFlags.Value && !symbol.declarations.some(ts.isTypeOnlyExportDeclaration);
-    const valueKind = target.flags & ts.SymbolFlags.Class ? 'class' : 'value';
-    const isDeprecated = target.getJsDocTags().some(({ name }) => name === 'deprecated');
-    return { name: symbol.name, kind: isValue ? valueKind : 'type', isDeprecated };
+    return { name: symbol.name, isValue: Boolean(isValue) };
   });
 }
 

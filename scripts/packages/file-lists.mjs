@@ -45,6 +45,8 @@ const EXPECTED = {
   client: below('package', [
     ...NPM,
     ...NOTICES,
+    'bundle.cjs',
+    'browser-bundle.mjs',
     'browser-types.d.mts',
     'browser-verify.d.mts',
     'browser-verify.mjs',

@@ -1,4 +1,4 @@
-import { askMembers, parseResponse, SwarmClient, SwarmError } from '@concordat/client/package';
+import { askMembers, parseResponse, SwarmClient, SwarmError } from '@concordat/client/bundle';
 import { type LinkRuntime, type SwarmLink, unlessAborted } from '@concordat/client/internal';
 import type { ApiEndpoint } from '@concordat/api';
 import type { SwarmIdentity } from '@concordat/consensus-node/parts';

@@ -5,7 +5,7 @@ const { setTimeout: pause } = require('node:timers/promises');
 // A ticket executor for ticket-databases.spec.ts. Each input line is a JSON request to execute one ticket, and each
 // output line is a response. database-executor.py is the Python equivalent.
 const { client, servers, folder, driver, place } = JSON.parse(process.argv[2]);
-const { connect, fileStore, guarded, postgresStore, sqliteStore } = require(client);
+const { connect, fileStore, withTicket, postgresStore, sqliteStore } = require(client);
 
 const print = (answer) => console.log(JSON.stringify(answer));
 
@@ -38,7 +38,7 @@ async function main() {
   for await (const line of createInterface({ input: process.stdin })) {
     const { ticket, invoice, statements, hangs, hangsUntil = '', via, withoutTransaction, waitMs } = JSON.parse(line);
     const store = withoutTransaction ? opened.withoutTransaction : opened;
-    const pay = guarded(swarm, { kind: 'transfer', store }, async (_, { transaction }) => {
+    const pay = withTicket(swarm, { kind: 'transfer', store }, async (_, { transaction }) => {
       await run(transaction, statements, via);
       if (hangs) print({ ticket, hanging: true });
       while (hangs && !existsSync(hangsUntil)) await pause(50);

@@ -14,7 +14,7 @@ const {
   payment,
   stopAt,
 } = JSON.parse(process.argv[2]);
-const { connect, fileStore, guarded } = require(client);
+const { connect, fileStore, withTicket } = require(client);
 
 const reach = (point) => (point === stopAt ? new Promise(() => process.send({ stopped: point })) : undefined);
 
@@ -30,7 +30,7 @@ async function main() {
       return ended;
     },
   };
-  const pay = guarded(swarm, { kind, store, cost: ({ amount }) => amount }, async ({ invoice }) => {
+  const pay = withTicket(swarm, { kind, store, cost: ({ amount }) => amount }, async ({ invoice }) => {
     await reach('before the effect');
     appendFileSync(ledger, `${invoice}\n`);
     await reach('before the result');

@@ -49,7 +49,7 @@ export function readAnswer(endpoint: ApiEndpoint, { error, bytes }: BusReply, pa
 /**
  * Returns a function that sends NATS requests to a swarm's members and guards. It does not verify the responses.
  *
- * Pass {@link parseResponse} as `parse` to keep proposed values as their exact JSON text.
+ * `parse` replaces `JSON.parse`, for example to keep all digits of a proposed value.
  */
 export const askMembers = (bus: Pick<Bus, 'request'>, swarm: string, parse?: ParseAnswer, ...surplus: []): Ask => {
   checkSurplus('askMembers', surplus);

@@ -3,4 +3,3 @@
  * dist/verifier/concordat-verifier.mjs.
  */
 export * from './portable-verifiers';
-export * from './deprecated/verifier';

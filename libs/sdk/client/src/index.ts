@@ -1,4 +1,4 @@
-// The public API of `@concordat/client` in Node.js. package-entry.ts adds the deprecated exports.
+// The public API of `@concordat/client` in Node.js.
 export * from './client-exports';
 
 // Connecting and deciding

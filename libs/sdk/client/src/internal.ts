@@ -1,5 +1,48 @@
 // Helpers that the CLI and the guards share with the client. They are not public API.
-export * from './released-internals';
+export { SIGNATURE_HEADER } from '@concordat/api/routes';
+export { CHANGE_CALLS } from './epochs/change-request';
+export { BALLOT_FORMAT, ballotRecord, type BallotRecord } from './ballots/ballot-format';
+export { BALLOT_PAPER_FORMAT, ballotPaper, type BallotPaper } from './ballots/ballot-paper';
+export { openSums, secretSums } from './ballots/ballot-result';
+export {
+  openBallotPaper,
+  openBallotRecord,
+  openVotes,
+  serializeVotes,
+  type OpenBallotRecord,
+  type SerializedVote,
+} from './ballots/open-ballot';
+export { voteFor } from './ballots/verify-ballot-paper';
+export { LOG_FORMAT, logText } from './protection/log-text';
+export { ENTRY_PROOF_FORMAT } from './protection/verify-log';
+export { batchCertificate } from './decisions/batch-certificate';
+export { buildDecisionCertificate } from './decisions/decision-certificate';
+export { DECISION_FORMAT, type CommittedDecision } from './decisions/decision-format';
+export { EPOCH_CHAIN_FORMAT, epochChainToJson, type EpochChainJson } from './epochs/epoch-chain-format';
+export { EVIDENCE_FORMAT, evidenceText } from './protection/evidence-format';
+export { evidenceAsBytes, evidenceAsJson } from './protection/verify-evidence';
+export { readJson, serializeValue } from './json/json-value';
+export type { NamedAggregate, NamedSignatures } from './decisions/named-signatures';
+export { EPOCH_AGE_MAX } from './epochs/epoch-chain';
+export { EpochFollower } from './epochs/epoch-follower';
+export {
+  CHECKPOINT_FORMAT,
+  checkpointProof,
+  COMPACT_DECISION_FORMAT,
+  compactDecision,
+  SWARM_KEY_FORMAT,
+  swarmKeyToJson,
+  type CheckpointProof,
+  type CompactDecision,
+  type SwarmKeyJson,
+} from './epochs/swarm-key-format';
+export { swarmSharesToJson, type SwarmSharesJson } from './epochs/swarm-shares';
+export { certifiedState, SUCCESSION_FORMAT } from './epochs/succession';
+export { parseResponse } from './json/value-texts';
+export { JSON_DEPTH_MAX } from '@concordat/protocol';
+export { localFetch } from './swarm/links/local-fetch';
+export { KEY_PROOF_FORMAT, keyProof } from './state/key-proof';
+export { TICKET_RECEIPT_FORMAT, ticketReceipt } from './tickets/ticket-receipt';
 export { type AccessProver, accessProver } from './swarm/links/access-prover';
 export { AccessRefusals, isAccessRefusal } from './swarm/links/access-refusals';
 export { readAnswer } from './ask-members';

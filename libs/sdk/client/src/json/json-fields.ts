@@ -5,8 +5,7 @@ export type MissingPart = 'epochs' | 'swarm_key';
 
 /** A certificate or epoch chain is invalid, or cannot be verified. The message gives the reason. */
 export class CertificateError extends Error {
-  /** The name that this class had in earlier releases. It is kept because programs may check `error.name`. */
-  override readonly name = 'CertificateFault';
+  override readonly name = 'CertificateError';
   constructor(
     message: string,
     /**

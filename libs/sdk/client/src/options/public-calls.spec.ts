@@ -88,7 +88,7 @@ const CALLS = [
   ...callsOf('browser', () => ({ connect: connectInBrowser }), { connect: 0 }),
   ...callsOf('swarm', () => swarm, {
     ...{ propose: 1, decide: 1, decision: 1, watch: 0, events: 1, call: 2, confirmedEpoch: 0, status: 0, why: 1 },
-    ...{ getSwarmSecurityStatus: 0, relayVote: 1, vote: 1, app: { all: 1 }, close: { all: 0 } },
+    ...{ getSwarmSecurityStatus: 0, relayVote: 1, app: { all: 1 }, close: { all: 0 } },
   }),
   ...callsOf('state', () => swarm.state, {
     ...{ get: 1, list: 1, put: 2, create: 2, update: 3, delete: 1, deletePrefix: 1, txn: 1, watch: 1, changes: 2 },
@@ -98,7 +98,7 @@ const CALLS = [
   ...callsOf('lease', async (): Promise<Omit<root.HeldLease, 'leftMs'>> => swarm.state.lease(9_000), { revoke: 0 }),
   ...callsOf('lock', async (): Promise<Omit<root.HeldLock, 'leftMs'>> => swarm.state.semaphore('a', 9), { release: 0 }),
   ...callsOf('tickets', () => swarm.tickets, {
-    ...{ request: 1, ask: 1, argumentsOf: 1, awaitApproval: 1, get: 1, find: 2, equal: 1, rejections: 1, list: 1 },
+    ...{ request: 1, argumentsOf: 1, awaitApproval: 1, get: 1, find: 2, equal: 1, rejections: 1, list: 1 },
     ...{ wait: 1, watch: 0, vote: 2, revoke: 1, start: 2, finish: 2, receipt: 1, setPolicy: 1, setBudget: 2 },
     ...{ restartBudget: 1, halt: 1, resume: 1, policy: 1, policies: 0, budgets: 0, halts: 0 },
   }),

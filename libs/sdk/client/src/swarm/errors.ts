@@ -11,7 +11,7 @@ export class SwarmError extends Error {
 
 /** No member responded in time. A write may still have been executed, unless the error is a {@link NotSentError}. */
 export class UnreachableError extends SwarmError {
-  override readonly name = 'UnreachableError';
+  override readonly name: string = 'UnreachableError';
 }
 
 /** No member received the request, because the name lookup or the connection failed. It is safe to retry. */
@@ -39,11 +39,9 @@ function reasonOf(failure: unknown): string {
 export const reasonsOf = (failures: readonly unknown[]): string =>
   [...new Set(failures.map(reasonOf))].slice(-REASONS_MAX).join('; ');
 
-/**
- * A write reached a member, and may have been executed. Check its effect before you retry. For compatibility with
- * programs written for earlier releases, the error's `name` is `UnreachableError`.
- */
+/** A write reached a member, and may have been executed. Check its effect before you retry. */
 export class UnknownOutcomeError extends UnreachableError {
+  override readonly name = 'UnknownOutcomeError';
   readonly code = 'UNKNOWN_OUTCOME';
   /** The failures of the individual attempts, oldest first. The last one is also the `cause`. */
   readonly failures: readonly unknown[];

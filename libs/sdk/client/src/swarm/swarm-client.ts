@@ -413,11 +413,6 @@ export class SwarmClient extends Closable {
     await this.ask('vote', vote, options);
   }
 
-  /** @deprecated Use {@link SwarmClient.relayVote}. To vote on a ticket or in a ballot, use `tickets.vote` or `ballots.vote`. */
-  vote(vote: AnyFields, options: Pick<ProposeOptions, 'signal'> = {}, ...surplus: []): Promise<void> {
-    return this.relayVote(vote, options, ...surplus);
-  }
-
   /**
    * Ends this client's watches and waits, revokes its leases, and closes its connection. Release your locks first.
    *

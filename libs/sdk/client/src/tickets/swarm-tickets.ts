@@ -200,11 +200,6 @@ export class SwarmTickets {
     return awaitApproval(this, { ...action, arguments: JSON.parse(argumentsText(action.arguments)) }, options);
   }
 
-  /** @deprecated Use {@link SwarmTickets.request}. */
-  ask(request: TicketRequest, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
-    return this.request(request, options, ...surplus);
-  }
-
   /** Reads a ticket's current state. Rejects with `UNKNOWN_TICKET` if it does not exist. */
   async get(id: TicketId, options: CallOptions = {}, ...surplus: []): Promise<Ticket> {
     checkOptions('tickets.get', options, surplus);

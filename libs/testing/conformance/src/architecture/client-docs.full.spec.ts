@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import ts from 'typescript';
 
 const ROOT = join(__dirname, '../../../../..');
-const ENTRY_POINTS = ['package-entry.ts', 'browser-client.ts', 'browser.ts'].map((file) =>
+const ENTRY_POINTS = ['index.ts', 'verify.ts', 'browser-client.ts', 'browser.ts'].map((file) =>
   join(ROOT, 'libs/sdk/client/src', file),
 );
 
-/** Returns whether an editor shows documentation for the declaration. A `@deprecated` tag counts. */
+/** Returns whether an editor shows documentation for the declaration. */
 const isDocumented = (node: ts.Node): boolean => ts.getJSDocCommentsAndTags(node).length > 0;
 
 const isPublic = (member: ts.Declaration): boolean =>

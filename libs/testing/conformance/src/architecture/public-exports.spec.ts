@@ -28,11 +28,11 @@ it.each([
   ['@concordat/client', client, ROOT],
   ['@concordat/client/verify', verify, VERIFY],
   ['@concordat/client/testing', testing, TESTING],
-])('%s has exactly the listed values, apart from deprecated ones', (_, exported, listed) => {
+])('%s has exactly the listed values', (_, exported, listed) => {
   expect(Object.keys(exported).sort()).toEqual(listed.trim().split(/\s+/).sort());
 });
 
-it('the guides and examples import no deprecated value', () => {
+it('the guides and examples import only exported values', () => {
   const files = ['README.md', 'libs/sdk/client/README.md', ...filesIn(['docs'], /\.(md|[cm]?[jt]s)$/)];
   const imported = files.flatMap((file) =>
     [...textOf(file).matchAll(IMPORT)].flatMap(([, names = '', subpath]) =>
