@@ -2,6 +2,7 @@ const { resolve } = require('node:path');
 
 /** Packages that ship only ES modules or use dynamic imports. Jest's CommonJS runtime needs them transformed. */
 const TRANSFORMED = [
+  '@exodus',
   '@kubernetes-models',
   '@nestjs',
   '@opentelemetry/otlp-exporter-base',

@@ -3,7 +3,7 @@
 //
 //   node docs/examples/verify_decision.mjs GENESIS DECISION [EPOCHS [SWARM_KEY]]
 import { readFileSync } from 'node:fs';
-import { TextDecoder } from 'node:util';
+import { legacyHookDecode as decode } from '@exodus/bytes/encoding-lite.js';
 import {
   genesisFromJson,
   parseExactly,
@@ -14,10 +14,7 @@ import {
 
 /** Reads a JSON file in UTF-8, or in UTF-16 as PowerShell writes it. For a golden file, returns the file's `fields`. */
 const read = (path) => {
-  const bytes = readFileSync(path);
-  const encoding =
-    bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : bytes[0] === 0xff || bytes[1] === 0 ? 'utf-16le' : 'utf-8';
-  const value = parseExactly(new TextDecoder(encoding).decode(bytes));
+  const value = parseExactly(decode(readFileSync(path)));
   return value.fields ?? value;
 };
 

@@ -21,7 +21,7 @@ describe('reading the JSON texts of a file', () => {
     ['UTF-8', Buffer.from(text)],
     ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${text}\n`)],
     ['UTF-16LE with a byte order mark', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
+    ['UTF-16BE with a byte order mark', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ])('keeps characters and escapes that span two chunks in %s', (_, bytes) => expect(valuesOf(bytes)).toEqual(texts));
 
   it('yields a truncated last text', () => expect(valuesOf('{}{"a')).toEqual(['{}', '{"a']));

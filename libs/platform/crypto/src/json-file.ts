@@ -1,4 +1,5 @@
 import { eachItem, eachMember, endOfValue, notJsonMessage, skipSpace } from '@concordat/protocol';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
 /**
  * The error for a file that is not valid JSON. The message, such as "is empty", is meant to be appended to the file's
@@ -9,28 +10,18 @@ export class JsonFileError extends Error {
 }
 
 /**
- * Returns the byte order if the file is UTF-16, and undefined otherwise. Without a byte order mark, UTF-16 is
- * recognized by a zero among the first two bytes, because JSON text always starts with an ASCII character.
- */
-function utf16Order([first, second]: Uint8Array): 'little' | 'big' | undefined {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'little';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'big';
-  return undefined;
-}
-
-/**
- * Decodes a text file that a person may have edited or copied. Accepts UTF-8, and the UTF-16 that editors and
- * PowerShell produce on Windows, with or without a byte order mark. Throws a JsonFileError otherwise.
+ * Decodes a text file that a person may have edited or copied. Accepts UTF-8, and UTF-16 with a byte order mark, which
+ * editors and PowerShell write on Windows. Throws a JsonFileError otherwise.
  */
 export const fileText = (bytes: Uint8Array): string => fileDecoder(bytes)(bytes, true);
 
 /** Returns a function that decodes the consecutive parts of a file like `fileText`, given the file's first bytes. */
 export function fileDecoder(start: Uint8Array): (part: Uint8Array, isLast: boolean) => string {
-  const order = utf16Order(start);
-  const decoder = new TextDecoder(order === undefined ? 'utf-8' : 'utf-16le', { fatal: order === undefined });
+  // The Encoding Standard's `decode` would replace invalid bytes, and so change a path or a name without an error.
+  const decoder = new TextDecoder(getBOMEncoding(start) ?? 'utf-8', { fatal: true });
   return (part, isLast) => {
     try {
-      return decoder.decode(order === 'big' ? Buffer.from(part).swap16() : part, { stream: !isLast });
+      return decoder.decode(part, { stream: !isLast });
     } catch {
       throw new JsonFileError('is not UTF-8 or UTF-16 text');
     }

@@ -42,7 +42,6 @@ describe('concordat verify', () => {
       (written) => `\ufeff${JSON.stringify(JSON.parse(written), null, 4).replaceAll('\n', '\r\n')}`,
     ],
     ["PowerShell's >", (written) => Buffer.from(`\ufeff${written.replaceAll('\n', '\r\n')}`, 'utf16le')],
-    ['a tool that uses UTF-16 without a byte order mark', (written) => Buffer.from(written, 'utf16le')],
     ['a tool that uses big-endian UTF-16', (written) => Buffer.from(`\ufeff${written}`, 'utf16le').swap16()],
   ])('accepts a certificate and a genesis written by %s', async (_, save) => {
     writeFileSync(file, save(text));
