@@ -18,7 +18,7 @@ export const MEMBER_CALLS = [
     name: 'call-payload-untagged',
     section: '13.8',
     rule: 'A tag covers the payload.',
-    patches: [patch('crypto/call-session', '`), payload)', '`))')],
+    patches: [patch('crypto/call-session', '.update(payload)', '')],
     killers: [test(CALLS, 'are anonymous with another subject or payload')],
   },
   {

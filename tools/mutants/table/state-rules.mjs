@@ -370,7 +370,37 @@ export const STATE_RULES = [
     name: 'unpaired-surrogate-counts-three-bytes',
     section: '14.3',
     rule: 'All releases compute the same size for an invalid text, and so sign the same error.',
-    patches: [patch('protocol/utf8', ' && !LONE_SURROGATE.test(text)', '')],
+    patches: [
+      patch('protocol/utf8', '  let bytes = text.length;', '  text = text.toWellFormed();\n  let bytes = text.length;'),
+    ],
     killers: [test('protocol/utf8')],
+  },
+  {
+    name: 'unpaired-surrogate-encoded',
+    section: '14.3',
+    rule: 'A text with an unpaired surrogate has no encoding. It would share the bytes of a text with U+FFFD.',
+    patches: [patch('protocol/utf8', '!text.isWellFormed()', 'false')],
+    killers: [test('protocol/utf8')],
+  },
+  {
+    name: 'invalid-utf8-replaced',
+    section: '14.3',
+    rule: 'Bytes that are not UTF-8 are rejected.',
+    patches: [patch('protocol/utf8', 'fatal: true', 'fatal: false')],
+    killers: [test('protocol/utf8')],
+  },
+  {
+    name: 'base64url-unused-bits-ignored',
+    section: '0.1',
+    rule: 'Bytes have one text in base64url: the unused bits of its last character are zero.',
+    patches: [patch('protocol/bytes', ' || toBase64Url(bytes) !== text', '')],
+    killers: [test('protocol/bytes')],
+  },
+  {
+    name: 'base64url-alphabet-unchecked',
+    section: '0.1',
+    rule: 'A character outside the alphabet of base64url, also white space or padding, is rejected as such.',
+    patches: [patch('protocol/bytes', "if (/[^\\w-]/.test(text)) throw new RangeError('not base64url text');", '')],
+    killers: [test('protocol/bytes')],
   },
 ];

@@ -78,9 +78,13 @@ describe('the base64url codec', () => {
     );
   });
 
-  it.each(['A', 'AAAAA', 'Zh', 'Zm9=', 'Zg==', 'Zm 9', 'Zm+v', 'Zm/v', 'AB', 'AAB', 'é', '😀', 'Zg\n'])(
-    'rejects the malformed or non-canonical input %j',
-    (text) => expect(() => fromBase64Url(text)).toThrow(RangeError),
+  it.each(['Zm9=', 'Zg==', 'Zg=', 'Zm 9', ' Zg', 'Zg\n', 'Zg\r', 'Z\tg', 'Zg\f', 'Zm+v', 'Zm/v', 'é', '😀', '\u212aA'])(
+    'rejects %j, which has a character outside the alphabet',
+    (text) => expect(() => fromBase64Url(text)).toThrow(new RangeError('not base64url text')),
+  );
+
+  it.each(['A', 'AAAAA', 'Zh', 'QR', 'AB', 'AAB', 'Zm9vYh'])('rejects %j, which has unused bits', (text) =>
+    expect(() => fromBase64Url(text)).toThrow(new RangeError('not canonical base64url text')),
   );
 });
 

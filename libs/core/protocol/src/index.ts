@@ -9,7 +9,7 @@ export {
 export { bareToken, bearerProtocol, tokenOfProtocol } from './transport/bearer-protocol';
 export { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
 export { pooledBytes } from './pooled-bytes';
-export { pooledUtf8, temporaryUtf8, utf8Bytes, utf8Length, utf8Text } from './utf8';
+export { utf8Bytes, utf8Length, utf8Text } from './utf8';
 export {
   blockDigest,
   blockOf,

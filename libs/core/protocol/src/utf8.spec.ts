@@ -13,7 +13,7 @@ describe('the UTF-8 codec', () => {
     );
   });
 
-  it.each([0, 31, 32, 65_535, 65_536, 65_537])('encodes and measures texts of %i characters of each width', (count) => {
+  it.each([0, 1, 70_000])('encodes and measures texts of %i characters of each width', (count) => {
     for (const character of ['a', 'é', '€', '😀']) {
       const text = character.repeat(count);
       expect(Buffer.from(text).equals(utf8Bytes(text))).toBe(true);

@@ -1,9 +1,6 @@
-/** Matches an unpaired surrogate. JSON can represent one, but UTF-8 cannot. */
-const LONE_SURROGATE = /[\ud800-\udfff]/u;
-
 /** Returns true for a string of 1 to `lengthMax` UTF-16 code units that can be encoded as UTF-8. */
 export const isText = (value: unknown, lengthMax: number): value is string =>
-  typeof value === 'string' && value.length >= 1 && value.length <= lengthMax && !LONE_SURROGATE.test(value);
+  typeof value === 'string' && value.length >= 1 && value.length <= lengthMax && value.isWellFormed();
 
 /** Returns true for an integer from `min` to `max`. */
 export const isWhole = (value: unknown, min: number, max: number): value is number =>

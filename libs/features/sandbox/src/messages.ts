@@ -55,7 +55,7 @@ function jsonOf(line = ''): string {
 /** Returns a short line of valid Unicode, which members can sign and a terminal can show. */
 export function printable(text: string, unitsMax = ERROR_UNITS): string {
   const short = text.length > unitsMax ? `${text.slice(0, unitsMax)}...` : text;
-  return short.replace(/\p{Cc}/gu, ' ').replace(/\p{Cs}/gu, '\ufffd');
+  return short.replace(/\p{Cc}/gu, ' ').toWellFormed();
 }
 
 function errorText([kind, text, stack = '""']: Message): string {

@@ -3,7 +3,7 @@ import {
   canonicalJson,
   pooledBytes,
   purposeHash,
-  temporaryUtf8,
+  utf8Bytes,
   Writer,
   type Digest,
   type Hash,
@@ -43,7 +43,7 @@ export const attestedBytes = (hash: Hash, swarmId: Digest, question: Question, a
   new Writer(pooledBytes(DOMAIN.length + 64))
     .raw(DOMAIN)
     .digest(swarmId)
-    .raw(purposeHash(hash, 'state-answer', temporaryUtf8(canonicalJson({ answer, question }))))
+    .raw(purposeHash(hash, 'state-answer', utf8Bytes(canonicalJson({ answer, question }))))
     .bytes();
 
 /**

@@ -1,5 +1,5 @@
 import { compareKey } from '@concordat/page-tree';
-import { pooledUtf8, utf8Text } from '@concordat/protocol';
+import { utf8Bytes, utf8Text } from '@concordat/protocol';
 import { POOL_ACCOUNT, type Account } from './clients/accounts';
 import { accountOf } from './clients/quotas';
 import {
@@ -127,7 +127,7 @@ export class Keys {
       storageKey,
       stored,
       before,
-      value: value === undefined ? undefined : pooledUtf8(value),
+      value: value === undefined ? undefined : utf8Bytes(value),
       lease: lease ?? null,
       account: writer === undefined ? POOL_ACCOUNT : accountOf(writer),
       accountBefore: stored === undefined ? POOL_ACCOUNT : accountOfEntry(stored),

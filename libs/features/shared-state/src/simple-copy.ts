@@ -1,8 +1,6 @@
-const LONE_SURROGATE = /\p{Cs}/u;
-
 const isScalar = (value: unknown): boolean =>
   typeof value === 'string'
-    ? !LONE_SURROGATE.test(value)
+    ? value.isWellFormed()
     : typeof value === 'boolean' || (Number.isSafeInteger(value) && !Object.is(value, -0));
 
 /**

@@ -48,13 +48,11 @@ export const text = (max: number): Shape<string> =>
     `must be text of at most ${String(max)} characters`,
   );
 
-const HALF_CHARACTER = /[\ud800-\udfff]/gu;
 /**
  * Makes arbitrary text fit into a note: truncates it to `max` UTF-16 code units, and replaces unpaired surrogates,
  * which cannot be signed.
  */
-export const clipped = (written: string, max: number): string =>
-  written.slice(0, max).replace(HALF_CHARACTER, '\ufffd');
+export const clipped = (written: string, max: number): string => written.slice(0, max).toWellFormed();
 
 /** Accepts a node id. */
 export const id: Shape<string> = check(

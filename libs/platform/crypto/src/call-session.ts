@@ -1,26 +1,16 @@
-import { createPublicKey, diffieHellman, generateKeyPairSync, timingSafeEqual } from 'node:crypto';
-import { toBase64Url, utf8Bytes } from '@concordat/protocol';
+import { createHmac, createPublicKey, diffieHellman, generateKeyPairSync, timingSafeEqual } from 'node:crypto';
+import { toBase64Url } from '@concordat/protocol';
 import { nativeHash } from './hash';
 
 const TAG_BYTES = 16;
 const KEY_BYTES = 32;
-const BLOCK_BYTES = 64;
-
-const padded = (secret: Uint8Array, pad: number): Uint8Array =>
-  Uint8Array.from({ length: BLOCK_BYTES }, (_, at) => (secret[at] ?? 0) ^ pad);
 
 /** The calls from one member to another under one secret (Spec §13.8). The caller tags them, and the other accepts them. */
 export class CallSession {
   /** The number of the last call that was tagged or accepted. */
   private counter = 0;
-  private readonly innerKey: Uint8Array;
-  private readonly outerKey: Uint8Array;
 
-  /** The secret has 32 bytes. */
-  constructor(secret: Uint8Array) {
-    this.innerKey = padded(secret, 0x36);
-    this.outerKey = padded(secret, 0x5c);
-  }
+  constructor(private readonly secret: Uint8Array) {}
 
   /** Returns the number and the tag of the next call. */
   next(subject: string, payload: Uint8Array): readonly [counter: number, tag: string] {
@@ -37,10 +27,11 @@ export class CallSession {
     return true;
   }
 
-  /** HMAC (RFC 2104). `createHmac` would allocate native objects for each call. */
   private tagOf(counter: number, subject: string, payload: Uint8Array): string {
-    const inner = nativeHash(this.innerKey, utf8Bytes(`${String(counter)} ${subject}\n`), payload);
-    return toBase64Url(nativeHash(this.outerKey, inner).slice(0, TAG_BYTES));
+    const hmac = createHmac('sha256', this.secret)
+      .update(`${String(counter)} ${subject}\n`)
+      .update(payload);
+    return toBase64Url(hmac.digest().subarray(0, TAG_BYTES));
   }
 }
 

@@ -4,7 +4,7 @@ import {
   pooledBytes,
   purposeDigest,
   purposeHash,
-  temporaryUtf8,
+  utf8Bytes,
   Writer,
   type Digest,
   type Hash,
@@ -40,7 +40,7 @@ const DIGEST = /^[0-9a-f]{64}$/;
 
 /** Returns the digest that binds results to a question. Throws a RangeError if JSON cannot represent a value. */
 export const answerDigest = (hash: Hash, { nonce, reads, reader }: ReadQuestion, results: unknown): Digest =>
-  purposeDigest(hash, 'read-answer', temporaryUtf8(canonicalJson({ nonce, reads, results, ...readerField(reader) })));
+  purposeDigest(hash, 'read-answer', utf8Bytes(canonicalJson({ nonce, reads, results, ...readerField(reader) })));
 
 /** Returns the content of a member's statement. `evaluations` has one item for each answered question. */
 export function statementContent(
@@ -65,7 +65,7 @@ export const statementBytes = (
     .raw(DOMAIN)
     .digest(swarmId)
     .digest(committee.hash)
-    .raw(purposeHash(hash, 'read-statement', temporaryUtf8(canonicalJson({ answers, revision }))))
+    .raw(purposeHash(hash, 'read-statement', utf8Bytes(canonicalJson({ answers, revision }))))
     .bytes();
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

@@ -1,4 +1,4 @@
-import { equalBytes, fromHex, invariant, Reader, temporaryUtf8, toHex, Writer, type Hash } from '@concordat/protocol';
+import { equalBytes, fromHex, invariant, Reader, utf8Bytes, toHex, Writer, type Hash } from '@concordat/protocol';
 import { inSpace } from '../layout';
 import type { Store } from '../store';
 import { callerIdOf } from '../tickets/partial';
@@ -156,6 +156,6 @@ export class KeyRecords {
   }
 
   private hashOf(text: string): Uint8Array {
-    return this.hash(temporaryUtf8(text)).slice(0, HASH_BYTES);
+    return this.hash(utf8Bytes(text)).slice(0, HASH_BYTES);
   }
 }

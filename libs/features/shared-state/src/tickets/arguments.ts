@@ -45,7 +45,7 @@ function written(value: unknown, path: string, depth: number): string {
   };
   if (value === null || typeof value === 'boolean') return String(value);
   if (typeof value === 'string')
-    return /\p{Cs}/u.test(value) ? refuse('has half of a surrogate pair') : JSON.stringify(value);
+    return value.isWellFormed() ? JSON.stringify(value) : refuse('has half of a surrogate pair');
   if (typeof value === 'number')
     return Math.abs(value) <= Number.MAX_SAFE_INTEGER
       ? String(value)

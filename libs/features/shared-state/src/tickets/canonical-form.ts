@@ -48,7 +48,7 @@ class Scanner {
     if (this.text[this.at] !== '"') return undefined;
     const token = this.token();
     const value = JSON.parse(token) as string;
-    return JSON.stringify(value) === token && !/\p{Cs}/u.test(value) ? value : undefined;
+    return JSON.stringify(value) === token && value.isWellFormed() ? value : undefined;
   }
 
   private token(): string {

@@ -1,4 +1,4 @@
-import { Reader, temporaryUtf8, type Hash, type Writer } from '@concordat/protocol';
+import { Reader, utf8Bytes, type Hash, type Writer } from '@concordat/protocol';
 import type { Account } from '../clients/accounts';
 import { inSpace } from '../layout';
 import type { Store } from '../store';
@@ -38,6 +38,6 @@ export class RejectionIndex {
 
   private prefixOf(subject: 'action' | 'key', { kind, key, digest, resource }: Ticket): Writer {
     const name = subject === 'key' ? `key/${kind}/${key}` : `action/${kind}/${digest}/${resource}`;
-    return inSpace('rejected', HASH_BYTES + 8).raw(this.hash(temporaryUtf8(name)).subarray(0, HASH_BYTES));
+    return inSpace('rejected', HASH_BYTES + 8).raw(this.hash(utf8Bytes(name)).subarray(0, HASH_BYTES));
   }
 }
