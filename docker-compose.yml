@@ -81,7 +81,6 @@ x-nats: &nats
 
 services:
   # Creates the keys, tokens, TLS certificates and broker permissions on the first run. Later runs keep the existing keys.
-  # CLI_IMAGE may be of an earlier release, so this service uses the command name that all releases know.
   provision:
     image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.7.0}
     pull_policy: never
@@ -98,7 +97,7 @@ services:
     command:
       - |
         if [ -e /predecessor.snapshot ]; then set -- --from-snapshot /predecessor.snapshot; fi
-        node /concordat/app/main.cjs provision --out /identities --plain-http "$$@" ${REQUIRE_TOKENS:+--tokens} --nodes ${MEMBERS:-4} $${OPERATORS:+--operators $$OPERATORS} $${OPERATOR_THRESHOLD:+--operator-threshold $$OPERATOR_THRESHOLD} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
+        node /concordat/app/main.cjs setup provision --out /identities --plain-http "$$@" ${REQUIRE_TOKENS:+--tokens} --nodes ${MEMBERS:-4} $${OPERATORS:+--operators $$OPERATORS} $${OPERATOR_THRESHOLD:+--operator-threshold $$OPERATOR_THRESHOLD} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
         if [ -e /predecessor.snapshot ]; then for key in /identities/node-*/key.json; do cp /predecessor.snapshot "$${key%/*}"; done; fi
         # Running services create and delete files meanwhile.
         find /identities/* -ignore_readdir_race -name home -prune -o ! -user 10001 -exec chown -h 10001:10001 {} +

@@ -34,7 +34,7 @@ export async function phoneWithTicket(up: LocalUp, browser: Browser): Promise<Ph
     throw new Error(`${line}: ${JSON.stringify(body)}`);
   }
   const phone = await Phone.create(browser);
-  const { link = '', client = '' } = await run('party invite alice');
+  const { link = '', client = '' } = await run('client invite alice');
   await phone.open(link);
   await phone.tap('Create passkey');
   await run(`ticket policy set deploy --approver ${client}:${await phone.code()}`);

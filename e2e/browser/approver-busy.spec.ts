@@ -41,13 +41,13 @@ beforeAll(async () => {
   origin = await swarm.serve(acme);
   browser = await startBrowser(trustingFlags(acme));
   for (const name of ['billing', 'travel']) {
-    await acme.run(`concordat party grant ${name}`);
+    await acme.run(`concordat client grant ${name}`);
     agents.push(await connect({ context: acme.file(`${name}/context.json`) }));
   }
   alice = await Phone.enrol(browser, await invite(acme, 'alice', origin));
   const roles = `--requester acme/billing --requester acme/travel --executor acme/billing --approver acme/alice:${await alice.code()}`;
   await acme.run(
-    'concordat party grant bob',
+    'concordat client grant bob',
     `concordat ticket policy set pay ${roles} --approver acme/bob --cost-from /cents --unit EUR:2 --up-to 5000=0 --up-to 100000=1 --rule 2 --shrink-early`,
   );
 });

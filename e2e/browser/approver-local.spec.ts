@@ -23,7 +23,7 @@ describe("the approvers' page of `concordat up`", () => {
   afterAll(() => Promise.all([up.stop(), browser.close()]));
 
   it('leads from 127.0.0.1 to localhost, and enrols although a response is lost', async () => {
-    const { link, client } = await run('party invite alice');
+    const { link, client } = await run('client invite alice');
     // Some password managers lack this method.
     await phone.page.addInitScript('delete window.AuthenticatorAttestationResponse?.prototype.getPublicKey');
     // A route that is added during a navigation to another site can miss the new page's requests.
@@ -59,7 +59,7 @@ describe("the approvers' page of `concordat up`", () => {
   });
 
   it('keeps the invitation in the address of a browser without passkeys', async () => {
-    const { link } = await run('party invite bob');
+    const { link } = await run('client invite bob');
     await phone.page.addInitScript('delete window.PublicKeyCredential');
     await phone.open(String(link));
     await phone.sees('Open this page in your browser');

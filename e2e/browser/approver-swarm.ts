@@ -32,14 +32,14 @@ const LOGS = 'access_log access.log; error_log error.log warn;';
 
 /** Returns the link of a new invitation. */
 export const invite = async (party: Party, name: string, url: string, more = ''): Promise<string> =>
-  /https:\S+/.exec(await party.run(`concordat party invite ${name} --url ${url} ${more}`))?.[0] ?? '';
+  /https:\S+/.exec(await party.run(`concordat client invite ${name} --url ${url} ${more}`))?.[0] ?? '';
 
 /** Serves a party's page behind the nginx example of the docs. The logs are in the party's directory `proxy`. */
 export async function servePage(party: Party): Promise<{ origin: string; stop: () => Promise<void> }> {
   const host = `approve.${party.name}.test`;
   const port = await freePort();
   const memberPort = /^HTTP_PORT=(\d+)/m.exec(party.read('member/settings.env'))?.[1] ?? '';
-  await party.run(`concordat provision --out proxy --nodes 1 --host ${host}`);
+  await party.run(`concordat setup provision --out proxy --nodes 1 --host ${host}`);
   const site = EXAMPLE.replace('listen 443', `${LOGS} listen 127.0.0.1:${port}`)
     .replace(':8002', `:${memberPort}`)
     .replace(/\S+fullchain.pem/, 'node-0/tls.pem')

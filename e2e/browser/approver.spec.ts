@@ -37,7 +37,7 @@ beforeAll(async () => {
   await swarm.start();
   [acme, globex] = swarm.parties as [Party, Party];
   origin = await swarm.serve(acme);
-  await acme.run('concordat party grant billing', 'concordat ticket budget set office 1000000');
+  await acme.run('concordat client grant billing', 'concordat ticket budget set office 1000000');
   agent = await connect({ context: acme.file('billing/context.json') });
   alice = await Phone.create(browser);
 });
@@ -156,7 +156,7 @@ describe("the approvers' page on a phone, in a swarm of four parties", () => {
   });
 
   it("shows another approver's rejection of a withdrawn ticket on the next one", async () => {
-    await acme.run('concordat party grant ann');
+    await acme.run('concordat client grant ann');
     const roles = '--requester acme/billing --executor acme/billing --approver acme/ann';
     await acme.run(
       `concordat ticket policy set wire ${roles} --approver acme/alice:${aliceCode} --rule 1 --cost-from /cents --unit EUR:2`,

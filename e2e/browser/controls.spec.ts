@@ -90,7 +90,7 @@ describe('the web dashboard with demo controls that kill members and simulate at
     await page.getByRole('button', { name: 'Attack', exact: true }).waitFor();
     await page.locator('.ring .proven').getByText('Byzantine').waitFor();
     await auditScreens(page, 'overview-attack');
-    const release = ['release', '--node-id', 'node-3', '--genesis', join(up.folder, 'genesis.json')];
+    const release = ['member', 'release', '--node-id', 'node-3', '--genesis', join(up.folder, 'genesis.json')];
     expect(await concordat(...release, '--server', up.urlOf('node-0'))).toMatchObject({ exitCode: 0 });
     await page.close();
   });

@@ -43,7 +43,7 @@ describe('the web dashboard behind the nginx example of the docs', () => {
   }
 
   beforeAll(async () => {
-    await concordat('provision', '--out', folder, '--nodes', '1', '--host', HOST);
+    await concordat('setup', 'provision', '--out', folder, '--nodes', '1', '--host', HOST);
     port = await freePort();
     origin = `https://${HOST}:${port}`;
     const tokens = join(folder, 'tokens.json');

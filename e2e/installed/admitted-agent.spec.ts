@@ -9,7 +9,7 @@ const PENDING = 6;
 const LOCK_BUSY = 75;
 const NAMES = ['alpha', 'beta', 'gamma', 'delta'];
 const TTL_MS = 20_000;
-const PATIENT = '--timeout-ms 60000';
+const PATIENT = '--timeout 60s';
 /** Holds a lock until the file `release` exists. */
 const HOLDER = `
 import { existsSync } from 'node:fs';
@@ -64,7 +64,7 @@ async function byMajority(line: string): Promise<void> {
 }
 
 async function admit(name: string, options = ''): Promise<Party> {
-  await alpha.run(`concordat party grant ${name} --out ../${name} ${options}`);
+  await alpha.run(`concordat client grant ${name} --out ../${name} ${options}`);
   return shell(name);
 }
 
@@ -95,7 +95,9 @@ describe('in a swarm of four parties', () => {
 
   it("`log verify` compares a party's audit log with the heads that the other parties have witnessed", async () => {
     await until('a witnessed log', async () => {
-      expect(await alpha.run('concordat log verify')).toContain('it matches the log head that the members witnessed');
+      expect(await alpha.run('concordat audit log verify')).toContain(
+        'it matches the log head that the members witnessed',
+      );
       return true;
     });
   });
@@ -122,15 +124,18 @@ describe('in a swarm of four parties', () => {
     expect(await deployer.run('concordat status')).toContain('3 of 4 healthy');
     expect(await deployer.run('concordat decide 1 --cert c.json', 'concordat verify c.json')).toContain('decided');
     expect(await payer.run(`concordat ticket list --state done ${PATIENT}`)).toContain('pay');
-    expect((await payer.attempt('concordat history')).err).toContain('restricted');
+    expect((await payer.attempt('concordat proposal history')).err).toContain('restricted');
   });
 
   it('an agent moves to a successor with one command, and does not pay again', async () => {
-    await beta.run('concordat snapshot save ../last.snapshot', 'concordat epochs --out ../payer/epochs.json');
+    await beta.run(
+      'concordat operator snapshot save ../last.snapshot',
+      'concordat audit epochs --out ../payer/epochs.json',
+    );
     await Promise.all(parties.map((party) => party.stop()));
     const successors = await found('-2', `--from-snapshot ../last.snapshot --stopped-at ${new Date().toISOString()}`);
     await byMajority(
-      'concordat sign-succession --snapshot ../last.snapshot --epochs ../payer/epochs.json ' +
+      'concordat operator sign-succession --snapshot ../last.snapshot --epochs ../payer/epochs.json ' +
         '--successor ../alpha-2/genesis.json --out ../payer/succession.json',
     );
     for (const party of successors) payer.receive(party);

@@ -53,7 +53,7 @@ export class ApprovalProject {
 
   /** Runs `concordat ticket`. */
   ticket(...args: readonly string[]): Promise<string> {
-    return this.folder.run('concordat', 'ticket', ...args, '--timeout-ms', '50000');
+    return this.folder.run('concordat', 'ticket', ...args, '--timeout', '50s');
   }
 
   /** Checks that an example waits for one approval across a restart, and returns its stored result on a later run. */

@@ -51,7 +51,16 @@ describe.each(INSTALLATIONS)('the CLI installed $how', ({ args, at }) => {
 
   it('gets a decision, verifies its certificate, and rejects an altered certificate', async () => {
     const server = ['--server', up!.urlOf('node-0')];
-    await folder.run('concordat', 'propose', '{"replicas":7}', '--wait', '--cert', 'decision.json', ...server);
+    await folder.run(
+      'concordat',
+      'proposal',
+      'submit',
+      '{"replicas":7}',
+      '--wait',
+      '--cert',
+      'decision.json',
+      ...server,
+    );
     const verdict: unknown = JSON.parse(await folder.run('concordat', 'verify', 'decision.json', '--json'));
     expect(verdict).toMatchObject({ holds: true, decided_value: { replicas: 7 } });
     writeFileSync(folder.file('changed.json'), folder.read('decision.json').replace(/"sequence": ?/, '$&1'));

@@ -34,7 +34,7 @@ async function expectNothingLeft(): Promise<void> {
   await until('all processes have ended', () => running().length === 0);
 }
 
-describe("the installed `concordat demo pay`, which compares an agent's payments with and without tickets", () => {
+describe("the installed `concordat lab demo pay`, which compares an agent's payments with and without tickets", () => {
   let printed: string;
   /** Returns the amounts that the bank booked for an invoice, first without tickets and then with tickets. */
   const paid = (invoice: number): number[][] =>
@@ -50,7 +50,7 @@ describe("the installed `concordat demo pay`, which compares an agent's payments
   const step = (number: number): string => printed.split('\n\n').find((part) => part.startsWith(`${number}. `)) ?? '';
 
   beforeAll(async () => {
-    printed = await folder.run('concordat', 'demo', 'pay', '--keep', 'kept');
+    printed = await folder.run('concordat', 'lab', 'demo', 'pay', '--keep', 'kept');
   });
 
   it('step 1: after a lost response, pays twice without tickets and once with tickets', () => {
@@ -89,12 +89,14 @@ describe("the installed `concordat demo pay`, which compares an agent's payments
   });
 
   it('fails if the --keep directory already exists', async () => {
-    await expect(folder.run('concordat', 'demo', 'pay', '--keep', 'kept')).rejects.toThrow(/exit code 2.*exists/s);
+    await expect(folder.run('concordat', 'lab', 'demo', 'pay', '--keep', 'kept')).rejects.toThrow(
+      /exit code 2.*exists/s,
+    );
   });
 });
 
-it('`concordat demo pay` reports a Ctrl-C, and leaves no temporary file or process', async () => {
-  const demo = spawn('concordat', ['demo', 'pay'], { cwd: folder.path, env: folder.env });
+it('`concordat lab demo pay` reports a Ctrl-C, and leaves no temporary file or process', async () => {
+  const demo = spawn('concordat', ['lab', 'demo', 'pay'], { cwd: folder.path, env: folder.env });
   const [gone, said] = [once(demo, 'exit'), text(demo.stderr)];
   // When the demo prints its table header, the members and the payers are running.
   await Promise.race([once(demo.stdout, 'data'), gone]);

@@ -83,7 +83,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
       gamma.start(/^ExecStart=(.*)/m.exec(installed.read(`${UNITS}/${unit}`))![1]!.replace('%i', 'member'));
     await healthy(founders);
     expect(await alpha.run('CONCORDAT_CONTEXT=./missing.json', ...guide('Use the swarm'))).toContain('decided');
-    await each([alpha, delta], (party) => until('an audit log', () => party.run('concordat log prove 0')));
+    await each([alpha, delta], (party) => until('an audit log', () => party.run('concordat audit log prove 0')));
     expect(delta.log).not.toContain('has stopped');
   });
 
@@ -133,7 +133,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
 
 describe('one malicious organisation among four that each run a member and a NATS server', () => {
   it("can, as a known limitation, read the others' proposals, publish on their NATS subjects, and intercept their service requests", async () => {
-    const [nkey] = /U[A-Z2-7]{55}/.exec(await delta.run('concordat key any.nk --nkey'))!;
+    const [nkey] = /U[A-Z2-7]{55}/.exec(await delta.run('concordat setup key any.nk --nkey'))!;
     await delta.editBroker('users: [', `users: [ { nkey: ${nkey} }`);
     const unrestricted = await delta.connect(delta.file('any.nk'));
     const ofAlpha = await alpha.connect(alpha.file('admin/nats.nk'));
@@ -163,21 +163,23 @@ describe('one malicious organisation among four that each run a member and a NAT
   it("cannot impersonate another organisation's NATS server on the same host name", async () => {
     await healthy(founders);
     const { nats } = JSON.parse(delta.read('context.json')) as { nats: string };
-    const line = `CONCORDAT_CONTEXT= concordat req bft.prod.api.health --nats ${nats} --nats-ca ca.pem --nkey admin/nats.nk`;
+    const line = `CONCORDAT_CONTEXT= concordat lab req bft.prod.api.health --nats ${nats} --nats-ca ca.pem --nkey admin/nats.nk`;
     await delta.run(line);
     await expect(alpha.run(line)).rejects.toThrow(/certificate/);
   });
 
   it("cannot use its own signing keys alone to change members, operators, approval policies or other clients' key-value entries", async () => {
-    const { client_id: id } = JSON.parse(await alpha.run('concordat key agent.json --json')) as { client_id: string };
+    const { client_id: id } = JSON.parse(await alpha.run('concordat setup key agent.json --json')) as {
+      client_id: string;
+    };
     await alpha.run(`concordat state put '~${id}/plan' mine --key agent.json`);
-    await delta.run('concordat key next.json');
+    await delta.run('concordat setup key next.json');
     const attempts: readonly (readonly [line: string, error: RegExp])[] = [
       ['party remove alpha --f 0', /APPROVALS_PENDING/],
-      ['leave --node-id alpha --f 0', /APPROVALS_PENDING/],
-      ['leave --node-id alpha --f 0 --member-key member/key.json', /APPROVALS_PENDING/],
-      ['leave --node-id alpha --f 0 --operator-key orchestrator/key.json', /NOT_PERMITTED/],
-      ['rotate --node-id alpha --key next.json', /APPROVALS_PENDING/],
+      ['member leave --node-id alpha --f 0', /APPROVALS_PENDING/],
+      ['member leave --node-id alpha --f 0 --member-key member/key.json', /APPROVALS_PENDING/],
+      ['member leave --node-id alpha --f 0 --operator-key orchestrator/key.json', /NOT_PERMITTED/],
+      ['member rotate --node-id alpha --key next.json', /APPROVALS_PENDING/],
       ['operator threshold 1', /APPROVALS_PENDING/],
       ['operator threshold 1 --operator-key member/key.json', /NOT_PERMITTED/],
       ['ticket policy set pay --approver next.json', /APPROVALS_PENDING/],
@@ -216,8 +218,11 @@ describe('replacement of one organisation of four', () => {
     const [replace = ''] = guide('Change the member table');
     expect(await alpha.attempt(replace)).toMatchObject({ exitCode: PENDING });
     renameSync(beta.file('operator.json'), beta.file('offline.json'));
-    await beta.run(`${replace} --out change.json`, 'concordat change sign change.json --operator-key offline.json');
-    expect(await beta.attempt('concordat change submit change.json')).toMatchObject({ exitCode: PENDING });
+    await beta.run(
+      `${replace} --out change.json`,
+      'concordat operator change sign change.json --operator-key offline.json',
+    );
+    expect(await beta.attempt('concordat operator change submit change.json')).toMatchObject({ exitCode: PENDING });
     await gamma.run(replace);
 
     await each([...three, omega], (party) =>
@@ -229,7 +234,7 @@ describe('replacement of one organisation of four', () => {
     const operators = await omega.run('concordat operator list');
     expect(operators).toContain('omega');
     expect(operators).not.toContain('delta');
-    await until("omega's audit log", () => omega.run('concordat log prove 0'));
+    await until("omega's audit log", () => omega.run('concordat audit log prove 0'));
   });
 
   it("invalidates the removed organisation's TLS certificates, NATS credentials and operator key", async () => {

@@ -65,7 +65,7 @@ describe('agent frameworks with a running swarm', () => {
     const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
     writeFileSync(folder.file('swarm.json'), JSON.stringify(reach));
     operator = await connect({ ...reach, privateKey: swarm.operator.privateKey });
-    await folder.run('node', CLI, 'key', 'agent.json');
+    await folder.run('node', CLI, 'setup', 'key', 'agent.json');
     const agent = await connect({ ...reach, keyFile: folder.file('agent.json') });
     executor = agent.tickets.id!;
     await agent.close();

@@ -95,7 +95,7 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
       await second.kill();
       expect(await lost).toContain('Connection closed');
 
-      const third = await startHost([...swarm, '--wait', '0', '--timeout-ms', '50000']);
+      const third = await startHost([...swarm, '--wait', '0', '--timeout', '50s']);
       expect((await append(third, 'files/b')).replaceAll(long, '')).toContain(`"status":"stored","ticket":${id}`);
       expect(await append(third, 'files/b')).toContain('"status":"waiting"');
       expect(home.read('files/b').slice(0, 3)).toBe('x.\n');

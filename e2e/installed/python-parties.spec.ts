@@ -36,8 +36,8 @@ beforeAll(async () => {
   for (const party of parties) for (const other of parties) if (other !== party) party.receive(other);
   await Promise.all(parties.map((party) => party.run(FOUND)));
   await Promise.all(parties.map(start));
-  await alpha.run('concordat party grant agent --role restricted --quota keys=1');
-  await parties[1]!.run('concordat party grant reviewer');
+  await alpha.run('concordat client grant agent --role restricted --quota keys=1');
+  await parties[1]!.run('concordat client grant reviewer');
   for (const [at, code] of ['APPROVALS_PENDING', 'APPROVALS_PENDING', null].entries())
     expect(await step('operate', parties[at], '')).toEqual([code, code, code]);
 });

@@ -50,7 +50,7 @@ describe('the commands for applications, when two operators must approve', () =>
     expect(await run('app deploy board', saved('export const calls = {'))).toMatchObject({ exitCode: 2 });
     for (const more of [[], ['--out', at('large.json')]])
       expect((await run('app deploy board', saved(CODE.padEnd(33_000)), ...more)).err).toMatch(/32768.*minify/);
-    expect((await run('change list')).out).toBe('no pending changes\n');
+    expect((await run('operator change list')).out).toBe('no pending changes\n');
   });
 
   it('report an input that exceeds a batch as invalid, and not as an unknown outcome', async () => {
@@ -60,13 +60,15 @@ describe('the commands for applications, when two operators must approve', () =>
 
   it('describe a pending deployment, and print its code only on request', async () => {
     const id = pendingId(await run('app deploy board --callers me,node-0/agent --quota 1MiB', saved(CODE)));
-    for (const { out } of [await run('change list'), await run('change show', id)]) {
+    for (const { out } of [await run('operator change list'), await run('operator change show', id)]) {
       for (const part of ['application board', HASH, 'node-0/agent', '1 MiB', `show ${id} --code`, 'first in line 1'])
         expect(out).toContain(part);
       expect(out).not.toContain('store.put');
     }
-    expect((await run('change show --code', id)).out).toBe(CODE);
-    expect((await start(['change', 'show', '--code', id], true).ended).out).toContain('// reviewed \\u202e');
+    expect((await run('operator change show --code', id)).out).toBe(CODE);
+    expect((await start(['operator', 'change', 'show', '--code', id], true).ended).out).toContain(
+      '// reviewed \\u202e',
+    );
   });
 
   it('deploy when the second operator writes the same terms in another way', async () => {
@@ -80,27 +82,29 @@ describe('the commands for applications, when two operators must approve', () =>
   it('let only the callers call, and name those that closing the swarm would refuse', async () => {
     for (const from of ['0', '1000', '2000'])
       expect(await run('app call board fill', from, '--key', at('agent.json'))).toMatchObject({ out: 'null\n' });
-    expect((await bySecond('state close --dry-run')).out).toMatch(/^.*\(caller of the application board\)\.\n$/);
+    expect((await bySecond('client close --dry-run')).out).toMatch(/^.*\(caller of the application board\)\.\n$/);
     expect((await run('app call board fill 0 --key', at('operator.json'))).err).toContain('may not call');
   });
 
   it('upgrade with one offline key, and keep the data and the terms', async () => {
     const file = at('upgrade.json');
     await run('app deploy board', saved(`${CODE}\n`), '--out', file);
-    expect((await run('change show --code', file)).out).toBe(`${CODE}\n`);
-    expect((await run('change sign', file)).out).toContain(`change show ${file} --code`);
-    const id = pendingId(await run('change submit', file));
-    expect((await run('change list')).out).toContain('replaces version 1, keeps its data, and changes: code\n');
-    expect((await bySecond('change approve', id)).err).toMatch(/sha256.*node-0\/agent.*1 MiB/s);
+    expect((await run('operator change show --code', file)).out).toBe(`${CODE}\n`);
+    expect((await run('operator change sign', file)).out).toContain(`change show ${file} --code`);
+    const id = pendingId(await run('operator change submit', file));
+    expect((await run('operator change list')).out).toContain(
+      'replaces version 1, keeps its data, and changes: code\n',
+    );
+    expect((await bySecond('operator change approve', id)).err).toMatch(/sha256.*node-0\/agent.*1 MiB/s);
     expect(JSON.parse((await run('app show board --json')).out)).toMatchObject({ version: 2 });
     expect((await run('app query board get "k1007" --nats', String(up.ready['nats_url']))).out).toBe('7\n');
   });
 
   it('delete all data when the second operator approves the removal', async () => {
     const id = pendingId(await run('app remove board --force'));
-    expect((await run('change list')).out).toContain('permanently delete its data');
-    expect(await run('change show --code', id)).toMatchObject({ exitCode: 2, out: '' });
-    expect(await bySecond('change approve', id)).toMatchObject({ exitCode: 0 });
+    expect((await run('operator change list')).out).toContain('permanently delete its data');
+    expect(await run('operator change show --code', id)).toMatchObject({ exitCode: 2, out: '' });
+    expect(await bySecond('operator change approve', id)).toMatchObject({ exitCode: 0 });
     expect((await run('app list')).out).toBe('no applications\n');
   });
 });

@@ -56,20 +56,21 @@ describe('two of three operators, with small batches,', () => {
     const removed = /functions added +none\nfunctions removed +calls.fill\n/;
     const { id, err } = await propose('app deploy jobs', moduleFile(GOOD.replace('calls', 'call')));
     expect(err).toMatch(removed);
-    expect((await run('change show', id)).out).toMatch(removed);
-    expect(JSON.parse((await run('change show --json', id)).out)).toMatchObject({
+    expect((await run('operator change show', id)).out).toMatch(removed);
+    expect(JSON.parse((await run('operator change show --json', id)).out)).toMatchObject({
       functions: { added: [], removed: ['calls.fill'] },
     });
-    await run('change approve', id, '--out', at('typo.json'));
-    expect((await run('change show', at('typo.json'))).out).toContain('queries.get; all others are removed');
-    expect((await by(2, 'change approve', id)).err).toMatch(removed);
+    await run('operator change approve', id, '--out', at('typo.json'));
+    expect((await run('operator change show', at('typo.json'))).out).toContain('queries.get; all others are removed');
+    expect((await by(2, 'operator change approve', id)).err).toMatch(removed);
   });
 
   it('review a rollback, which a late operator does not undo', async () => {
     const { id } = await propose('app rollback jobs');
-    expect((await run('change show', id)).out).toMatch(/back to version 1 .*functions added +calls.fill/s);
+    expect((await run('operator change show', id)).out).toMatch(/back to version 1 .*functions added +calls.fill/s);
     await run('app rollback jobs --out', at('rollback.json'));
-    for (const change of [id, at('rollback.json')]) expect((await run('change show --code', change)).out).toBe(GOOD);
+    for (const change of [id, at('rollback.json')])
+      expect((await run('operator change show --code', change)).out).toBe(GOOD);
     expect((await by(2, 'app rollback jobs')).out).toContain('version 3 has the code of version 1');
     expect((await by(3, 'app rollback jobs')).err).toContain('already rolled back');
     expect((await run('app show jobs --code')).out).toBe(GOOD);
@@ -108,10 +109,11 @@ describe('two of three operators, with small batches,', () => {
     await byTwo('app deploy jobs', moduleFile(GOOD));
     const { id } = await propose('app restore jobs', at('jobs.jsonl'));
     const warning = 'until somebody sends the file';
-    expect((await propose('change approve', id)).err).toContain(warning);
-    expect((await run('change approve --json', id, '--out', at('restore.json'))).err).toContain(warning);
-    for (const change of [id, at('restore.json')]) expect((await run('change show', change)).out).toContain(warning);
-    expect((await by(2, 'change approve', id)).err).toContain('run `concordat app restore jobs FILE`');
+    expect((await propose('operator change approve', id)).err).toContain(warning);
+    expect((await run('operator change approve --json', id, '--out', at('restore.json'))).err).toContain(warning);
+    for (const change of [id, at('restore.json')])
+      expect((await run('operator change show', change)).out).toContain(warning);
+    expect((await by(2, 'operator change approve', id)).err).toContain('run `concordat app restore jobs FILE`');
     expect((await run('app query jobs get "job/7"')).err).toContain('is being restored');
     // The fourth key does not exist, as on a machine whose operator keeps its key offline.
     expect((await by(4, 'app restore jobs', at('jobs.jsonl'))).out).toBe('Restored 1201 keys of jobs.\n');

@@ -15,7 +15,7 @@ beforeAll(() => useBuiltCommand(shell));
 afterAll(() => EmptyFolder.removeAll());
 
 async function linkFrom(party: Party, flags: string): Promise<string> {
-  return (JSON.parse(await party.run(`concordat party invite ${flags} --json`)) as { link: string }).link;
+  return (JSON.parse(await party.run(`concordat client invite ${flags} --json`)) as { link: string }).link;
 }
 
 const deviceAt = (party: Party, link: string): ApproverDevice =>
@@ -43,7 +43,7 @@ describe('an approver in a closed swarm of four parties', () => {
   beforeAll(async () => {
     parties = await Party.found(shell, '--operator-threshold 1');
     alpha = parties[0]!;
-    await alpha.run('concordat state close');
+    await alpha.run('concordat client close');
   });
   afterAll(() => Promise.all(parties.map((party) => party.stop())));
 
@@ -57,7 +57,7 @@ describe('an approver in a closed swarm of four parties', () => {
     [`admin --url ${ORIGIN}`, 'own client'],
     [`beta/alice --url ${ORIGIN}`, 'only its own clients'],
   ])('is not invited as %s', async (flags, message) => {
-    const { exitCode, err } = await alpha.attempt(`concordat party invite ${flags}`);
+    const { exitCode, err } = await alpha.attempt(`concordat client invite ${flags}`);
     expect([exitCode, err]).toEqual([2, expect.stringContaining(message)]);
   });
 
@@ -71,15 +71,15 @@ describe('an approver in a closed swarm of four parties', () => {
   });
 
   it('can be given an expiry, but no other role and no directory', async () => {
-    await alpha.run('concordat party update alice --expires 30d');
-    await expect(alpha.run('concordat party update alice --role proposer')).rejects.toThrow('is a passkey');
-    await expect(alpha.run('concordat party refresh alice')).rejects.toThrow('is a passkey');
+    await alpha.run('concordat client update alice --expires 30d');
+    await expect(alpha.run('concordat client update alice --role proposer')).rejects.toThrow('is a passkey');
+    await expect(alpha.run('concordat client refresh alice')).rejects.toThrow('is a passkey');
     expect(await alpha.run('concordat party show')).toContain('alice (passkey)');
   });
 
   it('signs in again after a restart, and enrols a second device with a link from the downtime', async () => {
     await alpha.stop();
-    const text = await alpha.run(`concordat party invite alice --url ${ORIGIN}`);
+    const text = await alpha.run(`concordat client invite alice --url ${ORIGIN}`);
     expect(text).toContain('--add-key alpha/alice=alpha/alice-2:CODE');
     alpha.start('concordat run');
     await expect(alice.tickets()).rejects.toThrow('SESSION_ENDED');
@@ -90,7 +90,7 @@ describe('an approver in a closed swarm of four parties', () => {
 
   it('is revoked without a quorum, and her name can be freed and invited again', async () => {
     await Promise.all(parties.slice(2).map((party) => party.stop()));
-    const revoked = await alpha.attempt('concordat party revoke alice --timeout-ms 3000');
+    const revoked = await alpha.attempt('concordat party revoke alice --timeout 3s');
     expect([revoked.exitCode, revoked.out]).toEqual([6, expect.stringContaining('only locally')]);
     await expect(alice.tickets()).rejects.toThrow('ACCESS_ENDED');
     await expect(alice.signIn()).rejects.toThrow('ACCESS_ENDED');
@@ -101,15 +101,15 @@ describe('an approver in a closed swarm of four parties', () => {
   });
 
   it("is invited before and after the rotation of the member's key", async () => {
-    await alpha.run('concordat key member/next-key.json');
+    await alpha.run('concordat setup key member/next-key.json');
     await enrolAt(alpha, 'before');
-    await alpha.run('concordat rotate --node-id alpha --key member/next-key.json');
+    await alpha.run('concordat member rotate --node-id alpha --key member/next-key.json');
     await until('the next epoch', async () => (await alpha.call('cluster/status'))['epoch'] === 1);
     await enrolAt(alpha, 'after');
   });
 
   it('is not reported as revoked while nothing runs, even if her name had another key', async () => {
-    await alpha.run('concordat party grant bob', 'concordat party revoke bob');
+    await alpha.run('concordat client grant bob', 'concordat party revoke bob');
     await enrolAt(alpha, 'bob');
     await Promise.all(parties.map((party) => party.stop()));
     await expect(alpha.run('concordat party revoke bob')).rejects.toThrow('start your member');

@@ -25,7 +25,7 @@ const fetched = async (path: string): Promise<unknown> => (await fetch(`${up.url
 /** Runs the same command as both operators. Returns what the command line and the live page show in between. */
 async function byBoth(line: string): Promise<{ readonly listed: string; readonly page: unknown }> {
   expect(await run(line)).toMatchObject({ exitCode: PENDING });
-  const shown = { listed: (await run('change list')).out, page: await fetched('page/changes') };
+  const shown = { listed: (await run('operator change list')).out, page: await fetched('page/changes') };
   expect(await run(line, '--operator-key', at('operator-2'))).toMatchObject({ exitCode: 0, err: '' });
   return shown;
 }
@@ -68,7 +68,7 @@ describe('two operators', () => {
   it('add a key file, which finds the waiting ticket and appears in its receipt', async () => {
     const key = clientId(nativeHash, createKeyFile(at('laptop'), 'ed25519').publicKey);
     await byBoth(`ticket policy update pay --add-key node-0/alice=${key}`);
-    expect(JSON.parse((await run('state close --dry-run --json')).out)).toMatchObject({ unadmitted: [{ id: key }] });
+    expect(JSON.parse((await run('client close --dry-run --json')).out)).toMatchObject({ unadmitted: [{ id: key }] });
     expect(await fetched(`page/tickets?party=${key}`)).toMatchObject({
       asked: { tickets: [{ id: ticket, awaited: [{ id: lost.id, keys: [phone.id, key] }] }] },
     });

@@ -32,7 +32,7 @@ const fromGuide = (words: string): string =>
     .replace('CODE', () => enrolmentCode(phone.passkey.id));
 
 async function invite(name: string): Promise<ApproverDevice> {
-  const text = await alpha.run(`concordat party invite ${name} --url https://approve.example.com`);
+  const text = await alpha.run(`concordat client invite ${name} --url https://approve.example.com`);
   return new ApproverDevice('alpha', /https:\S+/.exec(text)![0], (...call) => alpha.call(...call));
 }
 
@@ -89,7 +89,7 @@ describe('three of four operators', () => {
     await expectEnd('concordat ticket policy update pay --remove-approver alpha/alice', 2, 'add another one');
     await expectEnd('concordat ticket policy update pay --budget absent', 2, 'absent');
     await expectEnd('concordat client free alpha/payer', 1, 'revoke');
-    expect(JSON.parse(await alpha.run('concordat change list --json'))).toMatchObject({ changes: [] });
+    expect(JSON.parse(await alpha.run('concordat operator change list --json'))).toMatchObject({ changes: [] });
   });
 });
 
@@ -100,11 +100,11 @@ describe('a party', () => {
     ['remove-person alice-3', 'is a device of alpha/alice'],
     ['invite alice-3 --url https://approve.example.com', 'is a device of alpha/alice'],
     ['remove-person admin', 'own client'],
-  ])('cannot %s', (words, message) => expectEnd(`concordat party ${words}`, 2, message));
+  ])('cannot %s', (words, message) => expectEnd(`concordat client ${words}`, 2, message));
 
   it('withdraws an invitation beyond a restart, and can invite the person again', async () => {
     const withdrawn = await invite('bob');
-    await alpha.run('concordat party uninvite bob');
+    await alpha.run('concordat client uninvite bob');
     await alpha.stop();
     alpha.start('concordat run');
     const second = await invite('bob');
@@ -147,13 +147,13 @@ describe('a party', () => {
   });
 
   it("is told that another party's key still casts a removed person's vote", () =>
-    expectEnd('concordat party remove-person alice-2', 1, 'beta/admin can still cast the vote'));
+    expectEnd('concordat client remove-person alice-2', 1, 'beta/admin can still cast the vote'));
 
   it('ends all devices locally without a quorum', async () => {
     const second = await (await invite('bob')).enrol();
     await Promise.all(parties.slice(2).map((party) => party.stop()));
-    await expectEnd('concordat party revoke bob --timeout-ms 3000', 6, 'can still vote with alpha/bob-2.');
-    await expectEnd('concordat party remove-person bob --timeout-ms 3000', 3, 'repeat this command');
+    await expectEnd('concordat party revoke bob --timeout 3s', 6, 'can still vote with alpha/bob-2.');
+    await expectEnd('concordat client remove-person bob --timeout 3s', 3, 'repeat this command');
     await expect(second.signIn()).rejects.toThrow('ACCESS_ENDED');
   });
 });

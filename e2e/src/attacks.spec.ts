@@ -27,7 +27,7 @@ describe('a swarm under attack', () => {
   beforeAll(async () => {
     up = await LocalUp.start('--nodes', String(NODES));
     // `up` waits only for the members, so wait for the guards here.
-    const raise = ['override', 'level', 'maximum', ...signed(), '--orchestrator', up.urlOf('orchestrator')];
+    const raise = ['guard', 'override', 'level', 'maximum', ...signed(), '--orchestrator', up.urlOf('orchestrator')];
     await until('the orchestrator does what it is told', async () => (await concordat(...raise)).exitCode === 0);
     for (const name of ['security-monitor', 'validator', 'memory-logger'])
       await until(
@@ -40,8 +40,8 @@ describe('a swarm under attack', () => {
   const signed = (): string[] => ['--genesis', join(up.folder, 'genesis.json')];
 
   it('shows that a slow leader is replaced', async () => {
-    const options = ['--data', up.folder, '--member', 'node-1', '--duration', DURATION_MAX, '--until-answered'];
-    expect(await concordat('attack', 'slow-leader', ...options)).toMatchObject({
+    const options = ['--data', up.folder, '--node-id', 'node-1', '--duration', DURATION_MAX, '--until-answered'];
+    expect(await concordat('lab', 'attack', 'slow-leader', ...options)).toMatchObject({
       exitCode: 0,
       body: {
         replaced: { text: expect.stringContaining('replaced the leader node-1') as unknown },
@@ -52,7 +52,7 @@ describe('a swarm under attack', () => {
 
   async function expectAnswered(kind: string): Promise<void> {
     const until = ['--duration', DURATION_MAX, '--until-answered'];
-    const { exitCode, body } = await concordat('attack', kind, '--data', up.folder, ...until);
+    const { exitCode, body } = await concordat('lab', 'attack', kind, '--data', up.folder, ...until);
     expect([exitCode, body]).toMatchObject([0, { attack: kind, decisions: { failed: 0 } }]);
     const [detected, answered] = [body['detected'], body['answered']] as readonly [Remark | null, Remark | null];
     if (detected === null || answered === null) throw new Error(`nothing is done about it: ${JSON.stringify(body)}`);
@@ -61,7 +61,7 @@ describe('a swarm under attack', () => {
   it.each(ATTACKS)('detects the %s attack, takes a countermeasure, and keeps deciding', (kind) => expectAnswered(kind));
 
   it('keeps deciding while a member is partitioned, and the member votes again after the attack', async () => {
-    const args = [CLI, 'attack', 'partition', '--data', up.folder, '--member', 'node-1', '--json'];
+    const args = [CLI, 'lab', 'attack', 'partition', '--data', up.folder, '--node-id', 'node-1', '--json'];
     const attack = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
     const ended = once(attack, 'exit');
     // The first output shows that the attack has started.
@@ -71,7 +71,9 @@ describe('a swarm under attack', () => {
       const { out_of_reach: missed } = await healthOf(witness);
       return JSON.stringify(missed) === '["node-1"]';
     });
-    expect(await concordat('propose', '1', '--wait', '--swarm', up.folder, '--server', witness)).toMatchObject({
+    expect(
+      await concordat('proposal', 'submit', '1', '--wait', '--swarm', up.folder, '--server', witness),
+    ).toMatchObject({
       exitCode: 0,
     });
     const earlier = up.events.length;
@@ -99,7 +101,7 @@ describe('a swarm under attack', () => {
     });
     expect(isolated).toEqual(LIARS);
     for (const liar of LIARS) {
-      const release = ['release', '--node-id', liar, ...signed(), '--server', up.urlOf('node-0')];
+      const release = ['member', 'release', '--node-id', liar, ...signed(), '--server', up.urlOf('node-0')];
       expect(await concordat(...release)).toMatchObject({ exitCode: 0 });
       await until(`${liar} votes again`, async () => (await healthOf(up.urlOf(liar)))['votes'] === true);
     }
@@ -109,7 +111,7 @@ describe('a swarm under attack', () => {
     const witnesses = ['node-0', 'node-1', 'node-2'].flatMap((name) => ['--witness', up.urlOf(name)]);
     const logger = ['--server', up.urlOf('memory-logger')];
     expect(
-      await onceWitnessesAgree(() => concordat('log', 'verify', ...logger, ...signed(), ...witnesses)),
+      await onceWitnessesAgree(() => concordat('audit', 'log', 'verify', ...logger, ...signed(), ...witnesses)),
     ).toMatchObject({
       exitCode: 0,
       body: { holds: true },

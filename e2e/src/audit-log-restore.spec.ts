@@ -19,7 +19,7 @@ it.each([2, 3])(
     const file = (name: string): string => join(swarm.folder, name);
     const genesis = ['--genesis', file('genesis.json')];
     const log = (...args: string[]) =>
-      concordat('log', ...args, ...genesis, '--server', logger.url, '--witness', swarm.member(0).url);
+      concordat('audit', 'log', ...args, ...genesis, '--server', logger.url, '--witness', swarm.member(0).url);
     const statusWhen = (what: string, holds: (status: Status) => boolean): Promise<Status> =>
       until(what, async () => {
         const status = (await logger.get('/api/v1/log/status')).body as Status;

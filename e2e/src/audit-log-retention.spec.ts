@@ -29,6 +29,7 @@ let important: LogEntry[];
 const file = (name: string): string => join(swarm.folder, name);
 const log = (...args: string[]) =>
   concordat(
+    'audit',
     'log',
     ...args,
     '--genesis',
@@ -129,8 +130,8 @@ describe('after routine entries have exceeded the size limit of the audit log', 
     expect([archived, dropped_early]).toEqual([4, { routine: oldest - 4 }]);
   });
 
-  it('`concordat log` shows, proves, exports and verifies the ticket and the changes', async () => {
-    expect(await concordat('log', 'tail', '--archive', '--server', logger.url)).toMatchObject({
+  it('`concordat audit log` shows, proves, exports and verifies the ticket and the changes', async () => {
+    expect(await concordat('audit', 'log', 'tail', '--archive', '--server', logger.url)).toMatchObject({
       body: { entries: important },
     });
     expect(await log('prove', String(important[0]!.index))).toMatchObject({

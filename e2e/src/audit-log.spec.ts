@@ -132,12 +132,15 @@ it('a rollback of the audit log is detected, and importing an export repairs the
   const { size } = await witnessed(await decide('soon to be forgotten'));
   const asked = ['--server', logger.url, ...genesis, ...members];
   const proven = { holds: true, log: 'logger', oldest: 0, size };
-  expect(await concordat('log', 'export', exported, ...asked)).toMatchObject({ exitCode: 0, body: proven });
-  expect(await concordat('log', 'verify', exported, ...genesis, ...members)).toMatchObject({
+  expect(await concordat('audit', 'log', 'export', exported, ...asked)).toMatchObject({ exitCode: 0, body: proven });
+  expect(await concordat('audit', 'log', 'verify', exported, ...genesis, ...members)).toMatchObject({
     exitCode: 0,
     body: proven,
   });
-  expect(await concordat('log', 'prove', '1', ...asked)).toMatchObject({ exitCode: 0, body: { holds: true, size } });
+  expect(await concordat('audit', 'log', 'prove', '1', ...asked)).toMatchObject({
+    exitCode: 0,
+    body: { holds: true, size },
+  });
   await logger.end('SIGTERM');
   rmSync(data, { recursive: true });
   cpSync(older, data, { recursive: true });
@@ -147,9 +150,9 @@ it('a rollback of the audit log is detected, and importing an export repairs the
     return now.status === 'damaged' ? now : undefined;
   });
   expect(damaged.damage).toMatch(`a known log head shows that it had ${String(size)} entries`);
-  expect(await concordat('log', 'verify', ...asked)).toMatchObject({ exitCode: 1, body: { holds: false } });
+  expect(await concordat('audit', 'log', 'verify', ...asked)).toMatchObject({ exitCode: 1, body: { holds: false } });
   await logger.end('SIGTERM');
-  const imported = await concordat('log', 'import', exported, '--data', data, ...genesis, ...members);
+  const imported = await concordat('audit', 'log', 'import', exported, '--data', data, ...genesis, ...members);
   expect(imported).toMatchObject({ exitCode: 0, body: { added: size - damaged.size } });
   logger.start();
   expect((await witnessed(await decide('remembered'))).status).toBe('healthy');

@@ -20,7 +20,7 @@ const bounds: string[] = [];
 
 const file = (name: string): string => join(parties.swarm.folder, name);
 const offline = (...args: string[]) =>
-  concordatIn({ CONCORDAT_TOKEN: parties.token }, 'log', ...args, '--genesis', file('genesis.json'));
+  concordatIn({ CONCORDAT_TOKEN: parties.token }, 'audit', 'log', ...args, '--genesis', file('genesis.json'));
 const list = (...args: string[]) => offline('tickets', ...args, '--server', logger.url);
 const keyed = (key: string, state: string) => ({ id: ids[key], kind: 'pay', key, state });
 

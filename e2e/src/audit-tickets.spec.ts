@@ -17,13 +17,13 @@ let logger: MemberProcess;
 
 const file = (name: string): string => join(parties.swarm.folder, name);
 const offline = (...args: string[]) =>
-  concordatIn({ CONCORDAT_TOKEN: parties.token }, 'log', ...args, '--genesis', file('genesis.json'));
+  concordatIn({ CONCORDAT_TOKEN: parties.token }, 'audit', 'log', ...args, '--genesis', file('genesis.json'));
 const list = (...args: string[]) => offline('tickets', ...args, '--server', logger.url);
 const listed = (key: string) =>
   until(`${key} in the audit log`, async () => ((await list(`--once=${key}`)).body['tickets'] as object[])[0]);
 
 async function printed(...args: string[]): Promise<string> {
-  const line = [CLI, 'log', ...args, '--genesis', file('genesis.json'), '--server', logger.url];
+  const line = [CLI, 'audit', 'log', ...args, '--genesis', file('genesis.json'), '--server', logger.url];
   const env = { ...process.env, CONCORDAT_TOKEN: parties.token };
   const { stdout, stderr } = await promisify(execFile)(process.execPath, line, { env });
   return stdout + stderr;

@@ -20,7 +20,7 @@ describe('a secret ballot from the command line', () => {
     'is tallied while one member is down, and its result verifies offline',
     async () => {
       const file = (name: string): string => join(swarm.folder, name);
-      const patience = ['--genesis', file('genesis.json'), '--timeout-ms', String(WAIT_MS)];
+      const patience = ['--genesis', file('genesis.json'), '--timeout', `${WAIT_MS}ms`];
       const done = async (...args: readonly string[]): Promise<Record<string, unknown>> => {
         const { exitCode, body } = await concordat(...args);
         expect({ args, exitCode, body }).toMatchObject({ exitCode: 0 });
@@ -30,7 +30,7 @@ describe('a secret ballot from the command line', () => {
 
       const voters = ['ada', 'ben', 'cem'];
       const keys = [];
-      for (const name of voters) keys.push((await done('key', file(`${name}.json`)))['public_key']);
+      for (const name of voters) keys.push((await done('setup', 'key', file(`${name}.json`)))['public_key']);
       writeFileSync(file('voters.txt'), keys.join('\n'));
       const { ballot } = await done(
         'ballot',

@@ -101,7 +101,7 @@ const SUBSCRIBE: Readonly<Record<string, readonly string[]>> = {
   '$SYS.>': NOBODY,
 };
 
-describe('a NATS broker configured by `concordat provision`', () => {
+describe('a NATS broker configured by `concordat setup provision`', () => {
   let locked: Provisioned;
   const buses = new Map<string, NatsBus>();
   const listeners = new Map<string, (refused: string) => void>();

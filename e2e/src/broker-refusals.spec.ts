@@ -78,7 +78,7 @@ describe('a swarm whose NATS broker still uses the access rules of the older rel
   it("reports a member as ready again once the broker's subscription limit is no longer too low", async () => {
     await server.reload(configOf({}));
     await readiness(swarm.member(0), 200);
-    const asked = await concordat('req', 'bft.e2e.api.cluster.status', '--nats', urlOf('client'));
+    const asked = await concordat('lab', 'req', 'bft.e2e.api.cluster.status', '--nats', urlOf('client'));
     expect(asked.exitCode).toBe(0);
   });
 

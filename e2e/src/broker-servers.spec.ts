@@ -36,7 +36,7 @@ describe('a swarm with PBFT on three NATS servers', () => {
     } finally {
       await client.close();
     }
-    const asked = await concordat('req', 'bft.e2e.api.health', '--nats', cluster.first);
+    const asked = await concordat('lab', 'req', 'bft.e2e.api.health', '--nats', cluster.first);
     expect(asked).toMatchObject({ exitCode: 0, body: { total_nodes: 4 } });
   });
 

@@ -64,7 +64,7 @@ describe('the advice of status for a Byzantine member that was released automati
     process.env['PROBATION_MS'] = '15000';
     const up = await LocalUp.start().finally(() => delete process.env['PROBATION_MS']);
     try {
-      const attack = ['lab', 'attack', 'equivocate', '--member', LIAR, '--duration', '120', '--until-answered'];
+      const attack = ['lab', 'attack', 'equivocate', '--node-id', LIAR, '--duration', '120', '--until-answered'];
       expect(await concordat(...attack, '--data', up.folder)).toMatchObject({ exitCode: 0 });
       const command = await adviceAfterRelease(up.urlOf('node-0'));
       expect(await concordat(...command, '--data', up.folder)).toMatchObject({ exitCode: 0 });

@@ -48,7 +48,7 @@ function approve(pending: Ended, operator = 'operator-2'): Promise<Ended> {
 /** Applies a command with two operators. Returns the first one's messages, and the text of the pending change. */
 async function byTwo(line: string, ...more: string[]): Promise<string> {
   const pending = await run(line, ...more);
-  const listed = (await asAgent('change list')).out;
+  const listed = (await asAgent('operator change list')).out;
   expect(await approve(pending)).toMatchObject({ exitCode: 0, err: '' });
   return `${pending.err}${listed}`;
 }
@@ -94,7 +94,7 @@ describe('the commands, with admitted clients and two operators', () => {
       '--requester=node-0/agent',
       '--executor=node-0/agent',
     );
-    expect((await asAgent('change list')).out).toMatch(/adds the tier up to 50: no approval[^]*has no budget/);
+    expect((await asAgent('operator change list')).out).toMatch(/adds the tier up to 50: no approval[^]*has no budget/);
     expect(await approve(pending)).toMatchObject({ exitCode: 0 });
   });
 
@@ -130,13 +130,13 @@ describe('the commands, with admitted clients and two operators', () => {
   });
 
   it('report a full share until the operators restore its default', async () => {
-    expect(await byTwo('state quota node-0 --leases 1')).toContain('set the share of node-0: leases 1');
-    expect(await shown('state quota')).toContain(' 1 of 1 ');
+    expect(await byTwo('client quota node-0 --leases 1')).toContain('set the share of node-0: leases 1');
+    expect(await shown('client quota')).toContain(' 1 of 1 ');
     await until('the status reports the share', async () =>
       (await shown('status')).includes('the party node-0 uses more than 80 % of its share of leases'),
     );
     expect(await (await fetched('/metrics')).text()).toMatch(/share_used_ratio{party="node-0",limit="leases".*} 1\n/);
-    await byTwo('state quota node-0 --leases default');
+    await byTwo('client quota node-0 --leases default');
     await until('the status no longer reports it', async () => !(await shown('status')).includes('share'));
   });
 
@@ -182,18 +182,18 @@ describe('the commands, with admitted clients and two operators', () => {
     const stranger = clientId(nativeHash, createKeyFile(at('stranger'), 'ed25519').publicKey);
     await byTwo(`ticket policy update pay --add-executor ${stranger} --add-executor`, at('node-0/key'));
     const unadmitted = [{ id: stranger, uses: ['executor in the policy pay'] }];
-    expect(JSON.parse(await shown('state close --dry-run --json'))).toEqual({ unadmitted });
-    expect(await byTwo('state close')).toMatch(
+    expect(JSON.parse(await shown('client close --dry-run --json'))).toEqual({ unadmitted });
+    expect(await byTwo('client close')).toMatch(
       new RegExp(`warning: .*${stranger}[^]*effect +refuses the key ${stranger}`),
     );
     expect((await run('state put a b --key', at('stranger'))).err).toMatch(/the swarm is closed.*--key/);
-    for (const read of ['change list', 'operator list', 'state quota', 'client show node-0/agent'])
+    for (const read of ['operator change list', 'operator list', 'client quota', 'client show node-0/agent'])
       expect(await run(read)).toMatchObject({ exitCode: 0, err: '' });
     const { exitCode, err: warning } = await run('ticket policy list');
     expect([exitCode, warning]).toEqual([0, expect.stringContaining('refund can no longer be satisfied')]);
-    for (const refused of [run('state put a b'), run('change list --key', at('stranger'))])
+    for (const refused of [run('state put a b'), run('operator change list --key', at('stranger'))])
       expect((await refused).err).toContain('the swarm is closed');
-    expect(await byTwo('state open')).toContain('open the swarm');
+    expect(await byTwo('client open')).toContain('open the swarm');
     expect((await run('state put a b --key', at('stranger'))).exitCode).toBe(0);
   });
 

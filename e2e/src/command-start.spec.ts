@@ -158,6 +158,6 @@ describe('a running CLI process whose JavaScript files are deleted from disk', (
 
   it('`concordat up`, which runs a local swarm, can still add a member', async () => {
     deleteChunks();
-    expect(await resultOf(start([CLI, 'add-node', '--detach']))).toMatchObject({ exitCode: 0 });
+    expect(await resultOf(start([CLI, 'member', 'add-node', '--detach']))).toMatchObject({ exitCode: 0 });
   });
 });

@@ -11,7 +11,7 @@ const ticket = (line: string, ...more: string[]): Promise<Ended> =>
 
 beforeAll(async () => {
   up = await LocalUp.start('--nodes', '1', '--no-guards');
-  for (const name of ['ann', 'bob']) await new Shell(['key', at(name)], {}).finish();
+  for (const name of ['ann', 'bob']) await new Shell(['setup', 'key', at(name)], {}).finish();
 });
 afterAll(() => up.stop());
 

@@ -132,7 +132,9 @@ for line in sys.stdin:
       expect(await decideInPython()).toBe('NONCE_USED');
 
       for (const server of servers)
-        expect(await concordat('upgrade', '--server', server, '--genesis', genesisFile)).toMatchObject({ exitCode: 0 });
+        expect(await concordat('member', 'upgrade', '--server', server, '--genesis', genesisFile)).toMatchObject({
+          exitCode: 0,
+        });
       await until('the older client decides', () => older.decide('upgraded'));
       await until('the Python client decides', async () => (await decideInPython()) === 'decided');
       // A new process has only the genesis of protocol 5, and must not sign with the shared key either.

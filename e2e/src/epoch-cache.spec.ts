@@ -93,7 +93,7 @@ describe('the second start in a swarm with several epochs', () => {
     expect(await downloads(command('state', 'list'))).toBe(EPOCHS);
     expect(await downloads(command('state', 'list'))).toBe(2);
     expect(await downloads(command('guard', 'list'))).toBe(2);
-    expect(await downloads(command('epochs'))).toBe(EPOCHS);
+    expect(await downloads(command('audit', 'epochs'))).toBe(EPOCHS);
     const { body } = await swarm.member(0).post('/api/v1/propose?wait=true', { value: 2 });
     writeFileSync(join(home, 'decision.json'), JSON.stringify(body['certificate']));
     expect(await downloads(command('verify', join(home, 'decision.json')))).toBe(EPOCHS);

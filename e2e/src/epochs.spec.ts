@@ -208,24 +208,25 @@ describe('membership changes across epochs', () => {
       });
     const cli = (...args: string[]): ReturnType<typeof offline> => offline(...args, '--server', swarm.member(0).url);
     const genesis = ['--genesis', join(swarm.folder, 'genesis.json')];
-    expect(await cli('what-if', 'leave', '--node-id', 'node-5', ...genesis)).toMatchObject({
+    expect(await cli('member', 'what-if', 'leave', '--node-id', 'node-5', ...genesis)).toMatchObject({
       before: { n: 6, quorum: 4 },
       after: { n: 5, quorum: 4 },
     });
-    expect(await cli('leave', '--node-id', 'node-5', ...genesis)).toMatchObject({
+    expect(await cli('member', 'leave', '--node-id', 'node-5', ...genesis)).toMatchObject({
       status: 'effective',
       cluster_size: 5,
     });
-    const epochs = await cli('epochs', ...genesis, '--out', join(swarm.folder, 'epochs.json'));
+    const epochs = await cli('audit', 'epochs', ...genesis, '--out', join(swarm.folder, 'epochs.json'));
     expect(epochs['changes']).toHaveLength(7);
     const certificate = join(swarm.folder, 'decision.json');
-    await cli('propose', '7', '--cert', certificate, ...genesis);
+    await cli('proposal', 'submit', '7', '--cert', certificate, ...genesis);
     const chain = ['--epochs', join(swarm.folder, 'epochs.json')];
     expect(await offline('verify', certificate, ...genesis, ...chain)).toMatchObject({ holds: true, epoch: 7 });
   });
 
   it('`add-node` starts a new voting member, and exits with 0 on SIGTERM', async () => {
     const words = [
+      'member',
       'add-node',
       '--json',
       '--data',

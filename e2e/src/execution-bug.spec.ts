@@ -54,6 +54,7 @@ async function snapshotOfHalted(
   expect(await member.get('/api/v1/state/key?key=poison')).toMatchObject(refusal);
   const file = join(folder, 'last.snapshot');
   const saved = await concordat(
+    'operator',
     'snapshot',
     'save',
     file,
@@ -95,7 +96,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a bug in execution, with %s', (
 
     it('lets a successor start with every acknowledged write', async () => {
       const from = ['--from-snapshot', join(swarm.folder, 'last.snapshot')];
-      const next = await LocalUp.start(...from, '--no-guards', '--protocol', engine, '--nats', swarm.nats.url);
+      const next = await LocalUp.start(...from, '--no-guards', '--engine', engine, '--nats', swarm.nats.url);
       try {
         const file = join(swarm.folder, 'keys.jsonl');
         expect(await concordat('state', 'export', '--out', file, '--swarm', next.folder)).toMatchObject({
@@ -168,9 +169,13 @@ describe('`concordat up` with a build that cannot replay its data', () => {
       try {
         await until('`up` reports the halt', () => events.includes('swarm_halted') || up.exitCode !== null);
         expect(events).toMatch(/swarm_halted.*failed at request/);
-        expect(await inSwarm('snapshot', 'save', join(root, 'last'))).toMatchObject({ exitCode: 7, body: { keys: 1 } });
+        expect(await inSwarm('operator', 'snapshot', 'save', join(root, 'last'))).toMatchObject({
+          exitCode: 7,
+          body: { keys: 1 },
+        });
         const saved = spawnSync(process.execPath, [
           CLI,
+          'operator',
           'snapshot',
           'save',
           join(root, 'last'),

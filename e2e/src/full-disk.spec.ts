@@ -14,7 +14,8 @@ describe('a member whose disk is full', () => {
   let oldest: string;
   const disks: SmallDisk[] = [];
   const dataOf = ({ name }: MemberProcess): string => join(swarm.folder, name, 'data');
-  const prune = (disk: SmallDisk) => concordatIn(disk.environment, 'prune', '--data-dir', disk.path, '--keep', '1');
+  const prune = (disk: SmallDisk) =>
+    concordatIn(disk.environment, 'member', 'prune', '--data', disk.path, '--keep', '1');
   const votesOn = ({ path }: SmallDisk): string[] =>
     readdirSync(path)
       .filter((name) => name.startsWith('votes-'))
@@ -73,7 +74,7 @@ describe('a member whose disk is full', () => {
     expect(member.log()).not.toContain('has lost');
   }
 
-  it('exits with advice to run `concordat prune`, and can start again once that command has freed space', async () => {
+  it('exits with advice to run `concordat member prune`, and can start again once that command has freed space', async () => {
     const member = swarm.member(3);
     const disk = await moveToSmallDisk(member);
     expect(await member.healthy()).toMatchObject({ problems: [{ code: 'disk_nearly_full' }] });

@@ -29,7 +29,7 @@ const run = (...args: string[]): Promise<CommandResult> =>
     file('genesis.json'),
   );
 const runAs = (operator: string, ...args: string[]): Promise<CommandResult> =>
-  run(...args, '--operator-key', file(`${operator}.json`), '--timeout-ms', String(WAIT_MS));
+  run(...args, '--operator-key', file(`${operator}.json`), '--timeout', `${WAIT_MS}ms`);
 
 async function approveTwice(...args: string[]): Promise<void> {
   expect(await runAs('second', ...args)).toMatchObject({ exitCode: PENDING });
@@ -48,11 +48,13 @@ async function expectWitnessed(guard: MemberProcess): Promise<void> {
   await executedEverywhere(swarm, head.sequence);
   const witnesses = swarm.members.flatMap(({ url }) => ['--witness', url]);
   expect(
-    await onceWitnessesAgree(() => run('log', 'export', file('log.json'), '--server', guard.url, ...witnesses)),
+    await onceWitnessesAgree(() =>
+      run('audit', 'log', 'export', file('log.json'), '--server', guard.url, ...witnesses),
+    ),
   ).toMatchObject({
     exitCode: 0,
   });
-  expect(await run('log', 'verify', file('log.json'))).toMatchObject({ exitCode: 0 });
+  expect(await run('audit', 'log', 'verify', file('log.json'))).toMatchObject({ exitCode: 0 });
 }
 
 beforeAll(async () => {
@@ -65,7 +67,9 @@ beforeAll(async () => {
 afterAll(() => swarm.stop());
 
 it('a monitoring service authorized by a single operator stays authorized when the number of required operator approvals rises to two', async () => {
-  expect(await runAs('operator', 'operator', 'add', 'second', newKey('second'), '--threshold', '2')).toMatchObject({
+  expect(
+    await runAs('operator', 'operator', 'add', 'second', newKey('second'), '--operator-threshold', '2'),
+  ).toMatchObject({
     exitCode: 0,
   });
   const { guards } = (await run('guard', 'list')).body as { guards: { node_id: string }[] };
@@ -87,10 +91,10 @@ it('members and the incident-response service reject a command from one operator
 });
 
 it('the incident-response service executes a command approved by two operators exactly once, even if it was down when they approved', async () => {
-  await approveTwice('override', 'level', 'enhanced', '--orchestrator', orchestrator.url);
+  await approveTwice('guard', 'override', 'level', 'enhanced', '--orchestrator', orchestrator.url);
   expect((await orchestrator.get('/health')).body['protection_level']).toBe('enhanced');
   await orchestrator.end('SIGKILL');
-  await approveTwice('override', 'level', 'minimal');
+  await approveTwice('guard', 'override', 'level', 'minimal');
   orchestrator.start();
   await healthHas(orchestrator, 'protection_level', 'minimal');
   expect((await orchestrator.get('/api/v1/protection/events')).body['events']).toMatchObject([
@@ -98,13 +102,13 @@ it('the incident-response service executes a command approved by two operators e
   ]);
 });
 
-it('`concordat override release`, which restores voting rights, is rejected for a member that has not lost them', async () => {
-  const { body } = await runAs('second', 'override', 'release', '--node-id', 'node-3');
+it('`concordat guard override release`, which restores voting rights, is rejected for a member that has not lost them', async () => {
+  const { body } = await runAs('second', 'guard', 'override', 'release', '--node-id', 'node-3');
   expect(body).toMatchObject({ error: { code: 'CHANGE_REFUSED' } });
 });
 
 it('the audit log names the operators that approved an admin change', async () => {
-  const tail = [CLI, 'log', 'tail', '--limit', '100', '--server', logger.url];
+  const tail = [CLI, 'audit', 'log', 'tail', '--limit', '100', '--server', logger.url];
   await until('the change is logged', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, tail);
     return /approved by the operators second, operator-1: override.*minimal/.test(stdout);
@@ -118,7 +122,7 @@ it('operators can authorize a monitoring service that is already running, and la
   late.start();
   await healthHas(late, 'status', 'unappointed');
   const key = `--public-key=${toBase64Url(identity.signer.publicKey)}`;
-  await approveTwice('appoint', '--role', 'memory-logger', '--node-id', 'late', key, '--until', '2998-01-01');
+  await approveTwice('guard', 'appoint', '--role', 'memory-logger', '--node-id', 'late', key, '--until', '2998-01-01');
   await expectWitnessed(late);
   await approveTwice('guard', 'renew', 'late', '--until', '2999-01-01');
   await until('the metric shows the new end', async () => {

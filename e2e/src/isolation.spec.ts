@@ -221,7 +221,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
   // The command line behaves the same with both engines, so test only one.
   if (engine === 'pbft')
     it('can be undone with the CLI, after which excluding the same member again requires new evidence', async () => {
-      expect(await cli('release', '--node-id', LIAR)).toMatchObject({
+      expect(await cli('member', 'release', '--node-id', LIAR)).toMatchObject({
         exitCode: 0,
         body: { status: 'effective', effective_epoch: 2 },
       });
@@ -230,19 +230,19 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('excluding proven Byzantine memb
         signersOf(await swarm.named(LIAR).decide('count me')).includes(LIAR),
       );
       expect((await proofsAt(swarm.member(0), `?node_id=${LIAR}`)).map(({ epoch }) => epoch)).not.toContain(2);
-      expect(await cli('isolate', '--node-id', LIAR)).toMatchObject({
+      expect(await cli('member', 'isolate', '--node-id', LIAR)).toMatchObject({
         exitCode: 1,
         body: { error: { code: 'CHANGE_REFUSED' } },
       });
       await lie(LIAR);
-      const { body: listed } = await cli('evidence', '--node-id', LIAR);
+      const { body: listed } = await cli('audit', 'evidence', '--node-id', LIAR);
       const newest = (listed as unknown as Entry[]).find(({ epoch }) => epoch === 2);
       const proof = join(swarm.folder, 'proof.json');
-      expect(await cli('evidence', String(newest?.id), '--out', proof)).toMatchObject({
+      expect(await cli('audit', 'evidence', String(newest?.id), '--out', proof)).toMatchObject({
         exitCode: 0,
         body: { holds: true, node_id: LIAR, epoch: 2 },
       });
-      expect(await cli('isolate', '--node-id', LIAR, '--evidence', proof)).toMatchObject({
+      expect(await cli('member', 'isolate', '--node-id', LIAR, '--evidence', proof)).toMatchObject({
         exitCode: 0,
         body: { status: 'effective', effective_epoch: 3, quorum: 3 },
       });

@@ -39,15 +39,17 @@ describe('a local swarm in which two of three operators must approve admin chang
   });
 
   it(
-    "lets `concordat add-node` add a member only if the swarm's directory contains the current keys of two operators",
+    "lets `concordat member add-node` add a member only if the swarm's directory contains the current keys of two operators",
     async () => {
       const rotate = ['operator', 'rotate', 'operator-1', await newKeyOption(file('new.json')), '--swarm', up.folder];
       expect(await exitCodesWith([file('operator-2.json'), file('operator-3.json')], ...rotate)).toEqual([PENDING, 0]);
       renameSync(file('operator-3.json'), file('offline.json'));
-      expect(JSON.stringify(await run('add-node', '--detach'))).toContain('the keys of 1 of the current operators');
+      expect(JSON.stringify(await run('member', 'add-node', '--detach'))).toContain(
+        'the keys of 1 of the current operators',
+      );
       expect(existsSync(file('node-4'))).toBe(false);
       renameSync(file('new.json'), file('operator-new.json'));
-      expect(await run('add-node', '--detach')).toMatchObject({ exitCode: 0, body: { node_id: 'node-4' } });
+      expect(await run('member', 'add-node', '--detach')).toMatchObject({ exitCode: 0, body: { node_id: 'node-4' } });
     },
     STEP_MS,
   );
@@ -60,12 +62,12 @@ describe('a local swarm in which two of three operators must approve admin chang
       });
       // Without node-1, the quorum needs all other members.
       await until('node-0 is ready', async () => (await fetch(`${up.urlOf('node-0')}/readyz`)).ok);
-      expect(await run('replace-node', '--node-id', 'node-1')).toMatchObject({
+      expect(await run('member', 'replace-node', '--node-id', 'node-1')).toMatchObject({
         exitCode: 0,
         body: { node_id: 'node-1' },
       });
       await guardsAreHealthy();
-      expect((await run('change', 'list')).body).toMatchObject({ changes: [] });
+      expect((await run('operator', 'change', 'list')).body).toMatchObject({ changes: [] });
     },
     STEP_MS,
   );
@@ -73,7 +75,7 @@ describe('a local swarm in which two of three operators must approve admin chang
   it(
     'still detects and responds to a malformed-message attack after its intrusion-detection service got a new signing key',
     async () => {
-      expect(await run('attack', 'malformed', '--duration', '120', '--until-answered')).toMatchObject({
+      expect(await run('lab', 'attack', 'malformed', '--duration', '120', '--until-answered')).toMatchObject({
         exitCode: 0,
         body: { detected: { by: 'security-monitor' }, answered: { by: 'orchestrator' } },
       });

@@ -27,7 +27,7 @@ describe('a swarm with TLS and broker authentication', () => {
     socket.send(JSON.stringify({ type: 'subscribe', events: ['decided'] }));
     const proposed = await concordatIn(
       { NODE_EXTRA_CA_CERTS: swarm.authority },
-      ...['propose', '"over HTTPS"', '--wait', '--unverified', '--server', swarm.urlOf('node-0')],
+      ...['proposal', 'submit', '"over HTTPS"', '--wait', '--unverified', '--server', swarm.urlOf('node-0')],
     );
     expect(proposed).toMatchObject({ exitCode: 0, body: { status: 'decided' } });
     expect(await told).toContain('decided');
@@ -60,7 +60,7 @@ describe('a swarm with TLS and broker authentication', () => {
       return JSON.parse(text) as unknown;
     });
     expect(await (await device.enrol()).tickets()).toEqual([]);
-    const removed = await concordatIn({}, 'party', 'remove-person', 'node-1/alice', ...flags);
+    const removed = await concordatIn({}, 'client', 'remove-person', 'node-1/alice', ...flags);
     expect(removed).toMatchObject({ exitCode: 0, body: { revoked: ['node-1/alice'], invitations_withdrawn: true } });
   });
 
@@ -82,7 +82,7 @@ describe('a swarm with TLS and broker authentication', () => {
     expect((await client.decide({ over: 'NATS' })).value).toEqual({ over: 'NATS' });
     await client.close();
     const files = ['--nkey', brokerFiles.nkeyFile, '--nats-ca', brokerFiles.caFile];
-    const asked = ['req', `bft.${SWARM}.api.cluster.status`, '{}', '--nats', locked.natsUrl, ...files];
+    const asked = ['lab', 'req', `bft.${SWARM}.api.cluster.status`, '{}', '--nats', locked.natsUrl, ...files];
     await until('all four are healthy', async () => {
       const { exitCode, body } = await concordatIn({}, ...asked);
       return exitCode === 0 && body['total_nodes'] === 4 && body['healthy_nodes'] === 4 ? true : undefined;

@@ -59,13 +59,13 @@ describe('CLI discovery of local swarms', () => {
     const addresses: unknown = JSON.parse(readFileSync(join(project, '.concordat/blue/addresses.json'), 'utf8'));
     expect(addresses).toMatchObject({ swarm: 'blue', ready: true, nats_url: first.nats });
     await expectLine(
-      'concordat propose before-the-move --wait --cert d.json && concordat verify d.json',
+      'concordat proposal submit before-the-move --wait --cert d.json && concordat verify d.json',
       0,
       'certificate is valid',
     );
-    await expectLine('concordat req bft.blue.api.cluster.status', 0, 'swarm_id', home);
-    await expectLine('concordat protect --monitor-duration 1', 0, 'Threat level');
-    await until('the logger answers', async () => (await shell('concordat log tail')).code === 0);
+    await expectLine('concordat lab req bft.blue.api.cluster.status', 0, 'swarm_id', home);
+    await expectLine('concordat guard protect --monitor-duration 1', 0, 'Threat level');
+    await until('the logger answers', async () => (await shell('concordat audit log tail')).code === 0);
   });
 
   it('does not confuse two swarms with the same name, even after one is killed', async () => {
@@ -73,7 +73,7 @@ describe('CLI discovery of local swarms', () => {
     await Promise.all([
       expectLine('concordat down', 2, '2 swarms run', home),
       expectLine(
-        `concordat protect --swarm blue --nats ${twin.nats} --monitor-duration 1`,
+        `concordat guard protect --swarm blue --nats ${twin.nats} --monitor-duration 1`,
         3,
         'no member of swarm blue can be reached',
       ),
@@ -97,7 +97,7 @@ describe('CLI discovery of local swarms', () => {
   it('finds a swarm restarted from a moved directory, and the commands suggested at startup work as printed', async () => {
     renameSync(join(project, '.concordat/blue'), moved);
     const { said } = await up(project, '--data', moved, '--no-guards');
-    await expectLine('concordat history --swarm blue --json', 0, 'before-the-move');
+    await expectLine('concordat proposal history --swarm blue --json', 0, 'before-the-move');
     await expectLine(/concordat decide .*/.exec(said)?.[0] ?? '', 0, 'decided');
     await expectLine(/concordat down .*/.exec(said)?.[0] ?? '', 0, 'is stopped', home);
   });

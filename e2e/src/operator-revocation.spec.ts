@@ -49,7 +49,7 @@ beforeAll(async () => {
     party.start('concordat run');
   }
   await until('the swarm decides', () => alpha.run('concordat state put k v'));
-  await alpha.run(...CLIENTS.map((name) => `concordat party grant ${name}`));
+  await alpha.run(...CLIENTS.map((name) => `concordat client grant ${name} --with-token --with-nkey`));
 });
 afterAll(async () => {
   await Promise.all(parties.map((party) => party.stop()));
@@ -69,7 +69,7 @@ describe("a party withdraws a client's token and nkey by itself", () => {
     }
     expect(alpha.log).not.toContain('may still work');
     await alpha.run(
-      'concordat party grant running --out again',
+      'concordat client grant running --with-token --with-nkey --out again',
       'concordat state put k v --context again/context.json',
     );
   });
@@ -98,7 +98,7 @@ describe("a party withdraws a client's token and nkey by itself", () => {
 
   it("if its member runs with --from-env and has a next key, and the administrator's token is elsewhere", async () => {
     await alpha.stop();
-    await alpha.run('concordat key member/next-key.json', 'rm admin/token');
+    await alpha.run('concordat setup key member/next-key.json', 'rm admin/token');
     alpha.start('concordat run broker validator');
     alpha.start(`sh -ac 'cd member && . ./settings.env && exec concordat run member --from-env'`);
     await expectWithdrawal('separate', () => revoke('separate'));

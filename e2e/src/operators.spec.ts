@@ -16,13 +16,13 @@ const offline = (...args: string[]): Promise<CommandResult> =>
 const run = (...args: string[]): Promise<CommandResult> => offline(...args, '--server', up.urlOf('node-0'));
 const as = (operator: string, ...args: string[]): Promise<CommandResult> =>
   run(...args, '--operator-key', at(`${operator}.json`));
-const pending = async () => ((await run('change', 'list')).body as unknown as ChangeList).changes;
+const pending = async () => ((await run('operator', 'change', 'list')).body as unknown as ChangeList).changes;
 const failure = (exitCode: number, text: string) => ({
   exitCode,
   body: { error: { message: expect.stringContaining(text) as string } },
 });
 const newKey = async (name: string) =>
-  (await concordatIn(home(), 'key', at(`${name}.json`))).body['public_key'] as string;
+  (await concordatIn(home(), 'setup', 'key', at(`${name}.json`))).body['public_key'] as string;
 
 /** Runs a command as the first and the second operator, and returns what the second sees. */
 async function byTwo(...args: string[]): Promise<CommandResult> {
@@ -43,7 +43,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     expect(await as('operator-3', ...set)).toMatchObject({ exitCode: 0, body: { name: 'pay', version: 1 } });
     expect(await as('operator-2', ...set)).toMatchObject(failure(PENDING, 'The same change was already applied'));
     const id = (await pending())[0]?.id ?? '';
-    expect(await as('operator-2', 'change', 'withdraw', id)).toMatchObject({ body: { withdrawn: true } });
+    expect(await as('operator-2', 'operator', 'change', 'withdraw', id)).toMatchObject({ body: { withdrawn: true } });
     expect(await as('operator', 'change', 'withdraw', id)).toMatchObject(failure(1, 'does not undo it'));
     expect(await pending()).toEqual([]);
   });
@@ -58,11 +58,11 @@ describe('the CLI when two of three operators must approve each admin change', (
         progress: { threshold: 2 },
       });
       const id = await until('the change is listed', async () => (await pending())[0]?.id);
-      const shown = await new Shell(['change', 'show', id, '--swarm', up.folder], home()).finish();
+      const shown = await new Shell(['operator', 'change', 'show', id, '--swarm', up.folder], home()).finish();
       expect(shown.out).toContain(`"\\u001b[2J\\u202e${'long '.repeat(500)}end"`);
       const { revision } = await swarm.changes.get(id);
-      expect(await as('operator-2', 'change', 'approve', id)).toMatchObject({ exitCode: 0 });
-      expect(await as('operator-3', 'change', 'approve', id)).toMatchObject({
+      expect(await as('operator-2', 'operator', 'change', 'approve', id)).toMatchObject({ exitCode: 0 });
+      expect(await as('operator-3', 'operator', 'change', 'approve', id)).toMatchObject({
         exitCode: 0,
         body: { code: 'ALREADY_APPLIED' },
       });
@@ -84,39 +84,45 @@ describe('the CLI when two of three operators must approve each admin change', (
 
   it('applies a change from a file signed offline exactly once, and rejects the file if it was edited after signing', async () => {
     const file = at('budget.json');
-    const sign = (operator: string) => offline('change', 'sign', file, '--operator-key', at(`${operator}.json`));
+    const sign = (operator: string) =>
+      offline('operator', 'change', 'sign', file, '--operator-key', at(`${operator}.json`));
     expect(await run('ticket', 'budget', 'set', 'all', '12345', '--out', file)).toMatchObject({ exitCode: 0 });
-    expect(await run('change', 'submit', file)).toMatchObject(failure(2, 'has no signature'));
+    expect(await run('operator', 'change', 'submit', file)).toMatchObject(failure(2, 'has no signature'));
     writeFileSync(at('distant.json'), readFileSync(file, 'utf8').replace('"expires_at": ', '"expires_at": 1'));
-    expect(await offline('change', 'sign', at('distant.json'))).toMatchObject(
+    expect(await offline('operator', 'change', 'sign', at('distant.json'))).toMatchObject(
       failure(2, 'not within the next 31 days'),
     );
     await sign('operator-2');
-    expect(await run('change', 'submit', file)).toMatchObject({ exitCode: PENDING });
-    expect(await offline('change', 'sign', file, '--operator-key', 'a', '--member-key', 'b')).toMatchObject(
+    expect(await run('operator', 'change', 'submit', file)).toMatchObject({ exitCode: PENDING });
+    expect(await offline('operator', 'change', 'sign', file, '--operator-key', 'a', '--member-key', 'b')).toMatchObject(
       failure(2, 'cannot be used with'),
     );
     await sign('operator-3');
     writeFileSync(at('edited.json'), readFileSync(file, 'utf8').replace('"limit": 12345', '"limit": 99999'));
-    expect(await run('change', 'submit', at('edited.json'))).toMatchObject(failure(1, 'signature is not valid'));
-    expect(await run('change', 'submit', file)).toMatchObject({ exitCode: 0, body: { budget: { limit: 12345 } } });
-    expect(await run('change', 'submit', file)).toMatchObject({ body: { code: 'ALREADY_APPLIED' } });
+    expect(await run('operator', 'change', 'submit', at('edited.json'))).toMatchObject(
+      failure(1, 'signature is not valid'),
+    );
+    expect(await run('operator', 'change', 'submit', file)).toMatchObject({
+      exitCode: 0,
+      body: { budget: { limit: 12345 } },
+    });
+    expect(await run('operator', 'change', 'submit', file)).toMatchObject({ body: { code: 'ALREADY_APPLIED' } });
   });
 
   it('adds a member with two operator approvals, and can remove it with approvals from a quorum of members instead', async () => {
     await newKey('new-member');
     const node = ['--node-id', 'node-4'];
-    await offline('prove-key', ...node, '--key', at('new-member.json'), '--out', at('proof.json'));
+    await offline('member', 'prove-key', ...node, '--key', at('new-member.json'), '--out', at('proof.json'));
     writeFileSync(at('lowers-f.json'), readFileSync(at('proof.json'), 'utf8').replace('{', '{"f":0,'));
     expect(await as('operator', 'join', ...node, '--proof', at('lowers-f.json'))).toMatchObject(
       failure(2, 'f is not known'),
     );
-    expect(await byTwo('join', ...node, '--proof', at('proof.json'))).toMatchObject({
+    expect(await byTwo('member', 'join', ...node, '--proof', at('proof.json'))).toMatchObject({
       body: { status: 'effective', effective_epoch: 1 },
     });
     const codes: number[] = [];
     for (const index of [0, 1, 2, 3])
-      codes.push((await run('leave', ...node, '--member-key', at(`node-${index}/key.json`))).exitCode);
+      codes.push((await run('member', 'leave', ...node, '--member-key', at(`node-${index}/key.json`))).exitCode);
     expect(codes).toEqual([PENDING, PENDING, PENDING, 0]);
     expect(await as('operator', 'leave', '--node-id', 'node-3')).toMatchObject(failure(1, 'must specify f'));
   });

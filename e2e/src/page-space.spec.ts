@@ -41,7 +41,7 @@ describe.each(['pbft', 'hotstuff'] as const)('the page files of a %s member', (e
     for (const file of files()) appendFileSync(copy, readFileSync(file));
     disk.fill();
     if (remedy === 'prune') {
-      await concordatIn(disk.environment, 'prune', '--data-dir', disk.path, '--keep', '1000');
+      await concordatIn(disk.environment, 'member', 'prune', '--data', disk.path, '--keep', '1000');
       expect(pageBytes()).toBeLessThanOrEqual(before);
     }
     member.start();

@@ -6,6 +6,7 @@ import { useBuiltCommand } from './testing/built-command';
 import { freePort, freePortRange } from './testing/free-port';
 
 const INIT = 'concordat party init name --host host --no-guards';
+const CREDENTIALS = '--with-token --with-nkey';
 const FOUND = 'concordat party found --swarm prod *.party.json';
 /** A revocation exits with 6 until a quorum has ordered it. */
 const OR_PENDING = ' || [ $? = 6 ]';
@@ -52,13 +53,13 @@ describe('the clients of four parties', () => {
   afterAll(stopAll);
 
   it('include those of a party that started with a wrong option, and then founded again', async () => {
-    await alpha.run(`${FOUND} --operator-threshold 2`, 'concordat party grant early');
+    await alpha.run(`${FOUND} --operator-threshold 2`, `concordat client grant early ${CREDENTIALS}`);
     alpha.start('concordat run');
     await until('the member responds', () => alpha.call('health'));
     await expect(alpha.run(FOUND)).rejects.toThrow('stop them');
     await alpha.stop();
     expect((await alpha.attempt(FOUND)).err).toContain('client refresh');
-    await alpha.run('concordat party refresh early');
+    await alpha.run('concordat client refresh early');
     expect(alpha.read('early/genesis.json')).toBe(beta.read('genesis.json'));
   });
 
@@ -66,9 +67,9 @@ describe('the clients of four parties', () => {
     // The systemd units run each service separately.
     for (const service of ['broker', 'member']) alpha.start(`concordat run ${service}`);
     await until('the member responds', () => alpha.call('health'));
-    for (const line of ['grant kept', 'grant gone', 'revoke gone']) {
-      const { exitCode, err } = await alpha.attempt(`concordat party ${line} --timeout-ms 500`);
-      expect([exitCode, err]).toEqual([line.startsWith('revoke') ? 6 : 0, expect.stringContaining('only locally')]);
+    for (const line of [`client grant kept ${CREDENTIALS}`, `client grant gone ${CREDENTIALS}`, 'party revoke gone']) {
+      const { exitCode, err } = await alpha.attempt(`concordat ${line} --timeout 500ms`);
+      expect([exitCode, err]).toEqual([line.includes('revoke') ? 6 : 0, expect.stringContaining('only locally')]);
     }
     expect(await put(alpha, 'gone')).toBe('UNAUTHENTICATED');
     for (const party of [beta, gamma]) party.start('concordat run');
@@ -85,7 +86,10 @@ describe('the clients of four parties', () => {
       while (!done.signal.aborted) results.add(await put(party, 'admin').catch(String));
     });
     try {
-      expect(await alpha.attempt('concordat party grant newcomer')).toMatchObject({ exitCode: 0, err: '' });
+      expect(await alpha.attempt(`concordat client grant newcomer ${CREDENTIALS}`)).toMatchObject({
+        exitCode: 0,
+        err: '',
+      });
       expect(await put(alpha, 'newcomer')).toBe('ok');
       const connection = await alpha.connect(alpha.file('newcomer/nats.nk'));
       await alpha.run('concordat party revoke newcomer');
@@ -115,14 +119,14 @@ describe('the clients of four parties', () => {
     expect(await beta.call('state/revoke', { lease })).toMatchObject(refused);
     expect(await beta.call('tickets/revoke', ofTicket)).toMatchObject(refused);
     expect(await alpha.call('tickets/revoke', ofTicket)).toMatchObject({ ticket: { state: 'revoked' } });
-    await byOperators('state quota --owners-by-party off');
+    await byOperators('client quota --owners-by-party off');
     expect(await beta.call('state/release', { name: 'deploy', lease })).toMatchObject({ released: true });
   });
 
   it("are admitted, changed, revoked and freed while their own party's services are down", async () => {
-    expect(await delta.attempt('concordat party grant payer --quota keys=0')).toMatchObject({ exitCode: 0, err: '' });
+    expect(await delta.attempt('concordat client grant payer --quota keys=0')).toMatchObject({ exitCode: 0, err: '' });
     await expect(delta.run(use('payer'))).rejects.toThrow('quota');
-    await delta.run('concordat party update payer --quota keys=default', use('payer'), 'concordat party revoke payer');
+    await delta.run('concordat client update payer --quota keys=default', use('payer'), 'concordat party revoke payer');
     await expect(delta.run(use('payer'))).rejects.toThrow('revoked');
     expect(await delta.run('concordat party free payer')).toContain('Kept 1 shared keys');
     expect(await alpha.run('concordat state get plan')).toContain('ready');
@@ -133,9 +137,15 @@ describe('the clients of four parties', () => {
 
 describe('the clients of one party', () => {
   let solo: Party;
-  const each = (command: string, names: readonly string[]): Promise<unknown> =>
+  const each = (command: 'grant' | 'revoke', names: readonly string[]): Promise<unknown> =>
     Promise.all(
-      names.map((name) => solo.run(`concordat party ${command} ${name}${command === 'revoke' ? OR_PENDING : ''}`)),
+      names.map((name) =>
+        solo.run(
+          command === 'grant'
+            ? `concordat client grant ${name} ${CREDENTIALS}`
+            : `concordat party revoke ${name}${OR_PENDING}`,
+        ),
+      ),
     );
   beforeAll(async () => {
     solo = await create('solo');
@@ -163,7 +173,7 @@ describe('the clients of one party', () => {
   it('are not reported as admitted while the member cannot load its tokens', async () => {
     const tokens = solo.read('tokens.json');
     writeFileSync(solo.file('tokens.json'), tokens.replace('[', '[{ "name": "incomplete" },'));
-    const { exitCode, err } = await solo.attempt('concordat party grant unlucky --json');
+    const { exitCode, err } = await solo.attempt(`concordat client grant unlucky ${CREDENTIALS} --json`);
     writeFileSync(solo.file('tokens.json'), tokens);
     expect([exitCode, err]).toEqual([1, expect.stringContaining('NOT_APPLIED')]);
   });
@@ -171,7 +181,7 @@ describe('the clients of one party', () => {
   it('can request tickets after another client has filled its quota, and the share of unknown keys', async () => {
     await solo.run(
       'concordat state limits --bytes 1048576',
-      'concordat key stranger.json',
+      'concordat setup key stranger.json',
       'concordat ticket policy set pay --rule 0 --requester payer/key.json --executor payer/key.json',
     );
     for (const key of ['other/key.json', 'stranger.json']) {
@@ -183,22 +193,22 @@ describe('the clients of one party', () => {
 
   it('can keep their private key, and work in a closed swarm before and after the member rotates its key', async () => {
     await solo.run(
-      'concordat state close',
-      'concordat key member/next-key.json',
-      'concordat key own.json',
-      'concordat party request solo/careful --genesis genesis.json --key own.json > request.json',
-      'concordat party grant careful --role proposer --request request.json',
+      'concordat client close',
+      'concordat setup key member/next-key.json',
+      'concordat setup key own.json',
+      'concordat client request solo/careful --genesis genesis.json --key own.json > request.json',
+      'concordat client grant careful --role proposer --request request.json',
       'mv own.json careful/key.json',
       use('careful'),
       use('.'),
-      'concordat rotate --node-id solo --key member/next-key.json',
+      'concordat member rotate --node-id solo --key member/next-key.json',
     );
     await until('the next epoch', async () => (await solo.call('cluster/status'))['epoch'] === 1);
     expect(await solo.attempt('concordat party revoke careful')).toMatchObject({ exitCode: 0, err: '' });
   });
 
   it("are listed and revoked from a successor's new directory", async () => {
-    await solo.run('concordat snapshot save last.snapshot');
+    await solo.run('concordat operator snapshot save last.snapshot');
     await solo.stop();
     await expect(solo.run(FOUND.replace('prod', 'other'))).rejects.toThrow('--abandon');
     await solo.run('mkdir .old', 'mv * .old');
@@ -209,9 +219,9 @@ describe('the clients of one party', () => {
     solo.start('concordat run');
     await settled(solo);
     expect(await solo.run('concordat party show')).toMatch(/clients.*admin.*old/);
-    await expect(solo.run('concordat party grant old')).rejects.toThrow('has another key');
+    await expect(solo.run('concordat client grant old')).rejects.toThrow('has another key');
     await each('revoke', ['old', 'admin']);
-    await solo.run('concordat party grant old', use('old'), use('.'));
+    await solo.run('concordat client grant old', use('old'), use('.'));
   });
 });
 
@@ -232,18 +242,11 @@ describe('`client grant` at a party', () => {
     await expect(party.run('concordat lab req any --context ./agent')).rejects.toThrow('--with-nkey');
   });
 
-  it('issues each of them on request', async () => {
+  it('issues only the requested credential', async () => {
     await party.run('concordat client grant web --with-token', 'concordat client grant bus --with-nkey');
     expect(await put(party, 'web')).toBe('ok');
+    expect(await party.run('ls web')).not.toContain('nats');
     expect(await party.run('concordat lab req bft.prod.api.health --context ./bus')).toContain('acme');
-  });
-
-  it('issues only the requested credential under its old name too', async () => {
-    await party.run('concordat party grant script --with-token');
-    const files = await party.run('ls script');
-    expect(files).toContain('token');
-    expect(files).not.toContain('nats');
-    expect(await party.run('concordat party grant --help')).toContain('also issues a token and an nkey by default');
   });
 
   it('suggests a revocation that uses the same context', async () => {
@@ -271,8 +274,8 @@ describe('the clients of a swarm that `concordat up` runs', () => {
     const ports = `--port ${await freePortRange(4)} --nats-port ${await freePort()}`;
     local.start(`concordat up --no-guards ${ports}`);
     await until('the swarm runs', () => local.run('concordat state put k v --swarm local'));
-    expect((await local.attempt('concordat party grant spy --role restricted')).err).toMatch(/not confine.*node-3/);
-    await local.run('concordat party grant node-1/planner', use('planner'));
+    expect((await local.attempt('concordat client grant spy --role restricted')).err).toMatch(/not confine.*node-3/);
+    await local.run('concordat client grant node-1/planner', use('planner'));
     await expect(local.run('concordat party revoke planner')).rejects.toThrow('is not a client of node-0');
     const revoked = await local.run('concordat party revoke node-1/planner');
     expect(await local.run('concordat party revoke node-1/planner')).toContain('Nothing changed');

@@ -32,7 +32,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('`concordat key` works on Windows, where a directory cannot be synced', () => {
+it('`concordat setup key` works on Windows, where a directory cannot be synced', () => {
   expect(concordat('windows', 'key', 'key.json')).toMatchObject({ status: 0, stderr: '' });
 });
 

@@ -16,8 +16,7 @@ let approverPort: number;
 let inside: string;
 
 const read = (file: string): string => readFileSync(file, 'utf8');
-const party = (line: string) =>
-  concordat('party', ...line.split(' '), `--member=node-0=${inside}`, '--context=forwarded');
+const forwarded = (line: string) => concordat(...line.split(' '), `--member=node-0=${inside}`, '--context=forwarded');
 
 async function statusAt(at: number, path: string, headers = {}): Promise<number | undefined> {
   const ca = read(provisioned.file('client', 'ca.pem'));
@@ -60,7 +59,7 @@ afterAll(async () => {
 
 describe('an operator who reaches a provisioned swarm only through a context', () => {
   it("admits a client, whose context has the clients' address and no token", async () => {
-    expect(await party('grant payer')).toMatchObject({ exitCode: 0 });
+    expect(await forwarded('client grant payer')).toMatchObject({ exitCode: 0 });
     expect(JSON.parse(read('payer/context.json'))).toMatchObject({ servers: [], members: [{ url: inside }] });
     expect(read('payer/context.json')).not.toContain('token');
   });
@@ -68,16 +67,22 @@ describe('an operator who reaches a provisioned swarm only through a context', (
   it("refreshes a directory of another swarm only if it has the client's key, and removes its pin", async () => {
     const context = read('payer/context.json');
     writeFileSync('payer/context.json', context.replace(/"swarm_id": "\w+"/, '"swarm_id": "00", "pin_epoch": "7"'));
-    await party('grant other');
-    expect(JSON.stringify(await party('refresh other --out payer'))).toContain('is not the key of node-0/other');
-    expect(JSON.stringify(await party('refresh unknown --out payer'))).toContain('no record of an active client');
-    expect(await party('refresh payer')).toMatchObject({ exitCode: 0 });
+    await forwarded('client grant other');
+    expect(JSON.stringify(await forwarded('client refresh other --out payer'))).toContain(
+      'is not the key of node-0/other',
+    );
+    expect(JSON.stringify(await forwarded('client refresh unknown --out payer'))).toContain(
+      'no record of an active client',
+    );
+    expect(await forwarded('client refresh payer')).toMatchObject({ exitCode: 0 });
     expect(read('payer/context.json')).toBe(context);
   });
 
   it('cannot combine the context with the directory of another swarm', async () => {
-    await concordat('provision', '--out', 'second', '--nodes', '1');
-    expect(JSON.stringify(await party('revoke payer --dir second'))).toContain('is not one of the swarm in second');
+    await concordat('setup', 'provision', '--out', 'second', '--nodes', '1');
+    expect(JSON.stringify(await forwarded('party revoke payer --dir second'))).toContain(
+      'is not one of the swarm in second',
+    );
   });
 
   it('cannot ask for a token with a grant', async () => {
@@ -97,8 +102,10 @@ describe('an operator who reaches a provisioned swarm only through a context', (
   });
 
   it('revokes the client', async () => {
-    expect(await party('revoke payer')).toMatchObject({ exitCode: 0 });
-    expect(JSON.stringify(await party('refresh payer --out again'))).toContain('no record of an active client');
+    expect(await forwarded('party revoke payer')).toMatchObject({ exitCode: 0 });
+    expect(JSON.stringify(await forwarded('client refresh payer --out again'))).toContain(
+      'no record of an active client',
+    );
   });
 });
 

@@ -74,7 +74,7 @@ describe('a change of the member table that would cost the quorum', () => {
 
   it('is refused at its last approval if a member has failed since the first', async () => {
     const second = await newKeyOption(at('second.json'));
-    expect(await run('operator', 'add', 'second', second, '--threshold', '2')).toMatchObject({ exitCode: 0 });
+    expect(await run('operator', 'add', 'second', second, '--operator-threshold', '2')).toMatchObject({ exitCode: 0 });
     await swarm.healthy();
     expect(await rotate('node-2')).toMatchObject({ exitCode: PENDING });
     await swarm.member(3).end('SIGKILL');

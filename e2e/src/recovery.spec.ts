@@ -83,7 +83,7 @@ describe.each([
     paid = await pay(agent, 'invoice-17');
     waiting = await request(agent, 'invoice-19');
     unreported = await pay(agent, 'invoice-18', async () => {
-      expect(await inOld('snapshot', 'save', at('backup'), '--server', url)).toMatchObject({
+      expect(await inOld('operator', 'snapshot', 'save', at('backup'), '--server', url)).toMatchObject({
         exitCode: 0,
         body: { keys: 12, open_tickets: 2 },
       });
@@ -108,7 +108,7 @@ describe.each([
     await survivor.end('SIGTERM');
     survivor.start();
     await until('the survivor responds', () => survivor.get('/livez'));
-    const saved = await inOld('snapshot', 'save', at('last'), '--server', survivor.url);
+    const saved = await inOld('operator', 'snapshot', 'save', at('last'), '--server', survivor.url);
     expect(saved).toMatchObject({ exitCode: 0, body: { keys: 13, open_tickets: 0 } });
     createKeyFile(at('reader.json'), 'ed25519');
     const exporting = [
@@ -120,8 +120,8 @@ describe.each([
       survivor.url,
       '--key',
       at('reader.json'),
-      '--timeout-ms',
-      '5000',
+      '--timeout',
+      '5s',
     ];
     const refused = await inOld(...exporting);
     expect([refused.exitCode === 0, JSON.stringify(refused.body), existsSync(at('keys'))]).toEqual([
@@ -143,12 +143,12 @@ describe.each([
       '--from-snapshot',
       at('backup'),
       '--no-guards',
-      '--protocol',
+      '--engine',
       form.engine,
       '--nats',
       old.nats.url,
     );
-    expect(await inNext('snapshot', 'save', at('second'))).toMatchObject({
+    expect(await inNext('operator', 'snapshot', 'save', at('second'))).toMatchObject({
       exitCode: 0,
       body: { checkpoint: 0, keys: 12, open_tickets: 2 },
     });
@@ -188,7 +188,7 @@ describe.each([
       until(`${url} has the inherited keys`, async () =>
         (await (await fetch(`${url}/api/v1/state`)).text()).includes('"keys":12'),
       );
-    const added = await inNext('add-node', '--detach');
+    const added = await inNext('member', 'add-node', '--detach');
     expect(added).toMatchObject({ exitCode: 0 });
     await hasKeys(String(added.body['url']));
     renameSync(join(next.folder, 'predecessor.snapshot'), at('moved'));

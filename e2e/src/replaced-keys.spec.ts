@@ -36,7 +36,7 @@ async function propose(party: Party, line: string): Promise<string> {
 }
 
 async function change(line: string, [first, second] = [alpha, beta]): Promise<void> {
-  await second.run(`concordat change approve ${await propose(first, line)}`);
+  await second.run(`concordat operator change approve ${await propose(first, line)}`);
 }
 
 beforeAll(async () => {
@@ -77,8 +77,8 @@ describe('a restricted agent whose key is replaced', () => {
   const ticketOf = async (invoice: number) => (await bob.tickets.find('pay', `invoice-${invoice}`))!;
 
   it('has paid, waits for an approval, was rejected, and holds data and a lock', async () => {
-    await alpha.run('concordat party grant payer --role restricted');
-    await beta.run('concordat party grant ann --role restricted', 'concordat party grant bob --role restricted');
+    await alpha.run('concordat client grant payer --role restricted');
+    await beta.run('concordat client grant ann --role restricted', 'concordat client grant bob --role restricted');
     [old, ann, bob] = await Promise.all([connectAs(alpha, 'payer'), connectAs(beta, 'ann'), connectAs(beta, 'bob')]);
     id = old.tickets.id ?? '';
     writeFileSync(alpha.file('who.mjs'), APP);
@@ -96,10 +96,10 @@ describe('a restricted agent whose key is replaced', () => {
   });
 
   it('keeps its old key until the other operator approves the same change', async () => {
-    changeId = await propose(alpha, 'party replace-key payer');
-    expect(await propose(alpha, 'party replace-key payer')).toBe(changeId);
+    changeId = await propose(alpha, 'client replace-key payer');
+    expect(await propose(alpha, 'client replace-key payer')).toBe(changeId);
     const { public_key: key } = JSON.parse(alpha.read('payer-new/key.json')) as { public_key: string };
-    const shown = await beta.run(`concordat change show ${changeId}`);
+    const shown = await beta.run(`concordat operator change show ${changeId}`);
     expect(shown).toContain(`replace the key of alpha/payer by the key ${key}`);
     expect(shown).not.toContain('warning');
     await expect(alpha.run('concordat state get jobs/1 --context ./payer-new')).rejects.toThrow(
@@ -111,11 +111,11 @@ describe('a restricted agent whose key is replaced', () => {
   it("loses the old key's calls, watch and lock with that approval", async () => {
     const watched = old.state.watch('jobs/').next();
     watched.catch(() => undefined);
-    await beta.run(`concordat change approve ${changeId}`);
+    await beta.run(`concordat operator change approve ${changeId}`);
     await expect(watched).rejects.toMatchObject({ code: 'ACCESS_ENDED' });
     await expect(pay(old, 4, 100)).rejects.toThrow('replaced');
     await until('the lock is lost', () => lost.aborted);
-    await expect(alpha.run('concordat party replace-key payer')).rejects.toThrow('no key was replaced');
+    await expect(alpha.run('concordat client replace-key payer')).rejects.toThrow('no key was replaced');
     next = await connectAs(alpha, 'payer-new');
     const lock = await next.state.lock('jobs/lock');
     expect(lock.fence).toBeGreaterThan(fence);
@@ -152,7 +152,7 @@ describe('a restricted agent whose key is replaced', () => {
   });
 
   it("counts an approver's old and new key as one vote", async () => {
-    await change('party replace-key ann', [beta, alpha]);
+    await change('client replace-key ann', [beta, alpha]);
     const { tickets } = await connectAs(beta, 'ann-new');
     await tickets.vote(await ticketOf(2), true);
     expect(await ticketOf(2)).toMatchObject({ state: 'asked', votes: [{ voter: ann.tickets.id }] });
@@ -164,14 +164,14 @@ describe('a restricted agent whose key is replaced', () => {
   it('stays within its budget, and under its halt after another replacement', async () => {
     await expect(pay(next, 5, 300)).rejects.toMatchObject({ code: 'OVER_BUDGET' });
     await alpha.run('concordat ticket halt --agent alpha/payer');
-    await change('party replace-key payer --out third');
+    await change('client replace-key payer --out third');
     await expect(pay(await connectAs(alpha, 'third'), 6, 100)).rejects.toMatchObject({ code: 'HALTED' });
-    await expect(alpha.run('concordat party replace-key payer')).rejects.toThrow('was already a key of alpha/payer');
+    await expect(alpha.run('concordat client replace-key payer')).rejects.toThrow('was already a key of alpha/payer');
     expect(paid).toEqual([1, 2]);
   });
 
   it('is warned before it expires, as are its operators, and can still be revoked and freed', async () => {
-    await alpha.run('concordat party update payer --expires 2d', 'concordat party refresh payer --out third');
+    await alpha.run('concordat client update payer --expires 2d', 'concordat client refresh payer --out third');
     const { err } = await alpha.attempt('concordat state get jobs/1 --context ./third --json');
     expect(JSON.parse(err)).toEqual({
       event: 'warning',
@@ -182,7 +182,7 @@ describe('a restricted agent whose key is replaced', () => {
     expect(await alpha.run('concordat party revoke payer', 'concordat party free payer --delete-shared')).toContain(
       '2 keys',
     );
-    await expect(alpha.run('concordat party replace-key payer --out last')).rejects.toThrow('were freed');
+    await expect(alpha.run('concordat client replace-key payer --out last')).rejects.toThrow('were freed');
   });
 });
 
@@ -190,12 +190,12 @@ describe('a client with a token and an nkey', () => {
   const byToken = (directory: string): Promise<object> =>
     alpha.call('state/put', { key: 'k', value: 'v' }, alpha.read(`${directory}/token`));
 
-  it('loses both with its key, and gets others from `party refresh`', async () => {
-    await alpha.run('concordat party grant planner');
+  it('loses both with its key, and gets others from `client refresh`', async () => {
+    await alpha.run('concordat client grant planner --with-token --with-nkey');
     const connection = await alpha.connect(alpha.file('planner/nats.nk'));
-    await alpha.logs(/withdrew the token and nkey of planner/, () => change('party replace-key planner'));
+    await alpha.logs(/withdrew the token and nkey of planner/, () => change('client replace-key planner'));
     await until('the connection is closed', () => connection.isClosed());
-    await alpha.run('concordat party refresh planner --out planner-new');
+    await alpha.run('concordat client refresh planner --out planner-new');
     expect(await byToken('planner')).toHaveProperty('error');
     expect(await byToken('planner-new')).not.toHaveProperty('error');
     await (await alpha.connect(alpha.file('planner-new/nats.nk'))).close();
@@ -209,12 +209,12 @@ describe('a client with a token and an nkey', () => {
     await expect(clients.replaceKey(id, proof)).rejects.toMatchObject({ code: 'APPROVALS_PENDING' });
     await change(`ticket policy set other --requester ${keyId} --executor alpha/planner --approver beta/bob`);
     const problem = 'the policy other lists the new key under its own id';
-    const request = await alpha.run('concordat party request alpha/planner --genesis genesis.json --key used.json');
+    const request = await alpha.run('concordat client request alpha/planner --genesis genesis.json --key used.json');
     writeFileSync(alpha.file('used-request.json'), request);
     await expect(
-      alpha.run('concordat party replace-key planner --request used-request.json --out used'),
+      alpha.run('concordat client replace-key planner --request used-request.json --out used'),
     ).rejects.toThrow(problem);
-    const shown = await alpha.run('concordat change list');
+    const shown = await alpha.run('concordat operator change list');
     expect(shown).toContain(`the change will fail: ${problem}`);
     expect(shown).toContain('alpha has not approved this change');
     await expect(clients.replaceKey(id, proof)).rejects.toMatchObject({ reason: 'key_in_policy' });
@@ -223,25 +223,25 @@ describe('a client with a token and an nkey', () => {
   it("continues after a theft with a key that it keeps to itself, while its party's operator key is offline", async () => {
     const id = (await alpha.run('concordat state id --context ./planner-new')).trim();
     await alpha.run('concordat party revoke planner');
-    const { err } = await alpha.attempt('concordat party grant planner --out stranger');
+    const { err } = await alpha.attempt('concordat client grant planner --out stranger');
     expect(err).toContain(`concordat client replace-key alpha/${id}`);
     await alpha.run(
-      `concordat key own.json --replaces ${id}`,
-      'concordat party request alpha/planner --genesis genesis.json --key own.json > request.json',
+      `concordat setup key own.json --replaces ${id}`,
+      'concordat client request alpha/planner --genesis genesis.json --key own.json > request.json',
     );
     renameSync(alpha.file('operator.json'), alpha.file('offline.json'));
-    const replace = `concordat party replace-key alpha/${id} --request request.json --out own`;
+    const replace = `concordat client replace-key alpha/${id} --request request.json --out own`;
     await expect(alpha.run(replace)).rejects.toThrow('a newer client has its name');
     await alpha.run('concordat party revoke planner');
     await expect(alpha.run(replace)).rejects.toThrow('--change-file');
     await alpha.run(
       `${replace} --change-file change.json`,
-      'concordat change sign change.json --operator-key offline.json',
+      'concordat operator change sign change.json --operator-key offline.json',
     );
-    const changeId = await propose(alpha, 'change submit change.json');
-    expect(await beta.run(`concordat change show ${changeId}`)).toContain('admits this revoked client again');
-    await beta.run(`concordat change approve ${changeId}`);
-    await alpha.run('concordat party refresh planner --out own', 'mv own.json own/key.json');
+    const changeId = await propose(alpha, 'operator change submit change.json');
+    expect(await beta.run(`concordat operator change show ${changeId}`)).toContain('admits this revoked client again');
+    await beta.run(`concordat operator change approve ${changeId}`);
+    await alpha.run('concordat client refresh planner --out own', 'mv own.json own/key.json');
     await alpha.run(`concordat state put '~${id}/note' back --context ./own`);
     await expect(alpha.run('concordat state put k v --context ./planner-new')).rejects.toThrow('replaced');
   });

@@ -30,7 +30,7 @@ const CHECKED = 300;
 
 describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
   const temporary = mkdtempSync(join(tmpdir(), 'concordat-restarts-'));
-  const swarm = ['--protocol', engine];
+  const swarm = ['--engine', engine];
   let up: UpProcess | undefined;
 
   const start = async (folder: string, ...more: readonly string[]): Promise<UpReady> => {
@@ -118,7 +118,7 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
           async () => (await fetch(`${url}/health`).catch(() => undefined))?.ok === true,
         );
       const duration = isolated.length > 0 ? ['120', '--until-answered'] : ['5'];
-      await concordat('attack', attack, '--data', folder, '--duration', ...duration);
+      await concordat('lab', 'attack', attack, '--data', folder, '--duration', ...duration);
       for (const { node_id: node, url } of nodes.filter(({ node_id: id }) => !isolated.includes(id)))
         await until(
           `${node} has applied the isolation`,
@@ -129,14 +129,16 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
       expect(missing.map(({ node_id: node }) => node)).toEqual(expect.arrayContaining(isolated));
       await untilReady(missing.filter(({ node_id: node }) => !isolated.includes(node)));
       for (const node of isolated)
-        expect(await concordat('replace-node', '--node-id', node, '--data', folder)).toMatchObject({ exitCode: 0 });
+        expect(await concordat('member', 'replace-node', '--node-id', node, '--data', folder)).toMatchObject({
+          exitCode: 0,
+        });
     },
   );
 
   it("also starts a member that was added with `add-node`, even if that member's process was once killed", async () => {
     const folder = join(temporary, 'added');
     await start(folder, '--no-guards');
-    const added = await concordat('add-node', '--detach', '--data', folder);
+    const added = await concordat('member', 'add-node', '--detach', '--data', folder);
     expect(added).toMatchObject({ exitCode: 0, body: { event: 'ready', node_id: 'node-4', epoch: 1 } });
     const { url, pid } = added.body as { readonly url: string; readonly pid: number };
     process.kill(pid, 'SIGKILL');

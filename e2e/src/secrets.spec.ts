@@ -83,7 +83,8 @@ describe('secret leaks', () => {
     const environment = { NODE_EXTRA_CA_CERTS: swarm.authority, CONCORDAT_TOKEN: TOKEN };
     const proposed = await concordatIn(
       environment,
-      'propose',
+      'proposal',
+      'submit',
       '1',
       '--wait',
       '--unverified',

@@ -93,7 +93,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that compute different 
     const where = ['--server', faulty.url, '--genesis', join(swarm.folder, 'genesis.json')];
     expect(await concordat('operator', 'snapshot', 'save', file, ...where)).toMatchObject({ exitCode: 0 });
     await Promise.all(swarm.members.map((member) => member.end('SIGTERM')));
-    const next = await LocalUp.start('--from-snapshot', file, '--no-guards', '--protocol', engine);
+    const next = await LocalUp.start('--from-snapshot', file, '--no-guards', '--engine', engine);
     try {
       for (const key of acknowledged) {
         const response = await fetch(`${next.urlOf('node-3')}/api/v1/state/key?key=${key}`);

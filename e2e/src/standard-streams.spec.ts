@@ -126,7 +126,7 @@ async function fileArguments(command: string): Promise<string[]> {
   const help = await succeed(`concordat ${command} --help`);
   const [usage = ''] = help.split('\n');
   if (!usage.endsWith('[options] [command]')) {
-    const flags = help.matchAll(/^ {2}(--[\w-]+) <file>/gm).map(([, flag]) => `${command} ${flag}`);
+    const flags = help.matchAll(/^ {2}(--[\w-]+)(?:, --[\w-]+)? <file>/gm).map(([, flag]) => `${command} ${flag}`);
     return [...flags, ...(/[<[]file/.test(usage) ? [command] : [])];
   }
   const found: string[] = [];

@@ -246,7 +246,7 @@ describe('the key-value command `concordat state`', () => {
 
 it('`concordat lock --quiet` still prints an error when the swarm has no quorum', async () => {
   await Promise.all([2, 3].map((member) => swarm.member(member).end('SIGKILL')));
-  const quiet = lock(0, ['a', '--quiet', '--wait', '0', '--timeout-ms', '500'], 'echo ran');
+  const quiet = lock(0, ['a', '--quiet', '--wait', '0', '--timeout', '500ms'], 'echo ran');
   expect(await quiet.finish()).toMatchObject({ exitCode: 3, out: '', err: containing('concordat: ') });
 });
 

@@ -38,7 +38,8 @@ describe('a swarm that has permanently lost its quorum', () => {
     const [genesis, file] = [join(old.folder, 'genesis.json'), join(old.folder, 'succession.json')];
     const signed = await concordat(
       ...[
-        'succeed',
+        'operator',
+        'sign-succession',
         '--genesis',
         genesis,
         '--server',

@@ -135,7 +135,9 @@ describe('a swarm with a threshold signing key from distributed key generation',
       expect(next['public_key']).not.toBe(key['public_key']);
       const epochs = ['--epochs', file('epochs.json')];
       const trusted = ['--genesis', file('genesis.json'), '--server', joining.url];
-      expect(await concordat('epochs', ...trusted, '--out', file('epochs.json'))).toMatchObject({ exitCode: 0 });
+      expect(await concordat('audit', 'epochs', ...trusted, '--out', file('epochs.json'))).toMatchObject({
+        exitCode: 0,
+      });
       // Request a certificate for an old decision under the new key, from a member that joined after that decision.
       const later = await compactOf(joining, id);
       expect(later).toMatchObject({ epoch: 0, key_epoch: 1, sequence: certificate['sequence'] });

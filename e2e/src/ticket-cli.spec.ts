@@ -267,7 +267,7 @@ it('an approver learns of a ticket by webhook, and can approve a ticket with hid
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
   await setPolicy('pay', byBob());
   const secretly = (amount: number) => ['--arguments', `{"amount": ${amount}}`, '--salt-file', at('salt')];
-  const id = (await ticket('ask', '--kind', 'pay', '--once', 'invoice-17', ...secretly(90))).out.trim();
+  const id = (await ticket('request', '--kind', 'pay', '--once', 'invoice-17', ...secretly(90))).out.trim();
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/secret`;
   writeFileSync(at('signing'), `whsec_${'secret'.repeat(6)}\n`);
   const watcher = start(

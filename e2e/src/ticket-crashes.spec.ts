@@ -208,6 +208,7 @@ describe('tickets in the audit log', () => {
       { about: 'recovery', from: missed, through: missed + 1 },
     ]);
     const verdict = await concordat(
+      'audit',
       'log',
       'verify',
       '--server',

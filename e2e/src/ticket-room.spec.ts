@@ -47,16 +47,16 @@ afterAll(async () => {
 });
 
 it('says before the first admission, and only then, to what the pool shrinks', async () => {
-  await text('state', 'quota', 'node-0', '--leases', '4000');
-  for (const party of ['node-0', 'node-1']) await text('state', 'quota', party, '--keys', '100');
+  await text('client', 'quota', 'node-0', '--leases', '4000');
+  for (const party of ['node-0', 'node-1']) await text('client', 'quota', party, '--keys', '100');
   const announced = 'bytes from 1.0 GiB to 240.0 MiB (0.0 MiB in use), leases from 16000 to 4000';
-  expect((await text('party', 'invite', 'alice')).stderr).toContain(announced);
-  const grant = ['party', 'grant', 'payer', '--role', 'restricted', '--quota', `bytes=${QUOTA_BYTES / 1000}kB`];
+  expect((await text('client', 'invite', 'alice')).stderr).toContain(announced);
+  const grant = ['client', 'grant', 'payer', '--role', 'restricted', '--quota', `bytes=${QUOTA_BYTES / 1000}kB`];
   expect((await text(...grant)).stderr).toContain(announced);
   payer = await clientWith('payer/key.json');
   const { quotas } = await operator.clients.quotas();
   expect(quotas.at(-1)?.max).toMatchObject({ bytes: 240 * 2 ** 20, keys: 1_999_800, leases: 4000 });
-  expect((await text('party', 'grant', 'second')).stderr).not.toContain('quarter');
+  expect((await text('client', 'grant', 'second')).stderr).not.toContain('quarter');
 });
 
 it('shows how many days a quota lasts, and the command that raises it', async () => {
@@ -74,7 +74,7 @@ it('shows how many days a quota lasts, and the command that raises it', async ()
     expect(stdout).toMatch(/^ticket days left +4 at 4 per day, in the quota of node-0\/payer$/m);
     expect(stdout).toMatch(/^for more room +`concordat client update node-0\/payer --quota bytes=SIZE`/m);
   }
-  expect((await text('state', 'quota')).stdout).toMatch(/ticket days left.*node-0 .* unlimited/s);
+  expect((await text('client', 'quota')).stdout).toMatch(/ticket days left.*node-0 .* unlimited/s);
 });
 
 it('does not show the forecast of the swarm to a restricted client', async () => {
@@ -95,7 +95,7 @@ it('reports a quota that tickets have filled, until their policy lets them shrin
 });
 
 it('keeps a rejection while lapsed tickets fill a quota and then shrink, and shows it to the other approver', async () => {
-  await text('party', 'grant', 'asker', '--role', 'restricted', '--quota', `bytes=${QUOTA_BYTES / 1000}kB`);
+  await text('client', 'grant', 'asker', '--role', 'restricted', '--quota', `bytes=${QUOTA_BYTES / 1000}kB`);
   asker = await clientWith('asker/key.json');
   const approvers = [operator, payer].map(({ tickets }) => ({ id: tickets.id! }));
   const terms = { name: 'wire', kinds: ['wire'], requesters: [asker.tickets.id!], approvers, rule: 1 };

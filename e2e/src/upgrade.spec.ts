@@ -32,7 +32,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     await ready(member);
   };
   const announce = ({ url }: MemberProcess) =>
-    concordat('upgrade', '--server', url, '--genesis', join(swarm.folder, 'genesis.json'));
+    concordat('member', 'upgrade', '--server', url, '--genesis', join(swarm.folder, 'genesis.json'));
   /** Returns the protocol version in effect: the lowest version in the list of members that `member` reports. */
   const followed = async (member: MemberProcess): Promise<number> => {
     const { body } = await member.get('/api/v1/cluster/status');

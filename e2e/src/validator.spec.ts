@@ -202,7 +202,7 @@ describe.each(ENGINES)('the validator (an auditing service) with Byzantine membe
     const kept = await validator.get(`/api/v1/evidence/${id}`);
     expect(fromBase64Url(String(kept.body['proof']))).toEqual(report.proof);
     const trusted = ['--genesis', join(swarm.folder, 'genesis.json'), '--server', validator.url];
-    expect(await concordat('evidence', id, ...trusted)).toMatchObject({ exitCode: 0 });
+    expect(await concordat('audit', 'evidence', id, ...trusted)).toMatchObject({ exitCode: 0 });
   });
 
   it('keeps its evidence after a restart', async () => {

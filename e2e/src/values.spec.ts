@@ -144,13 +144,13 @@ describe('the exact JSON text of a value', () => {
   it('is preserved when proposed and verified with the CLI', async () => {
     const server = ['--server', swarm.member(0).url, '--genesis', join(swarm.folder, 'genesis.json')];
     const file = join(swarm.folder, 'all.json');
-    const shown = await run(process.execPath, [CLI, 'propose', ALL, ...server, '--cert', file]);
+    const shown = await run(process.execPath, [CLI, 'proposal', 'submit', ALL, ...server, '--cert', file]);
     // Invisible characters are printed as the equivalent JSON escapes.
     expect(shown.stdout).toContain(ALL.replace('\u2028', '\\u2028').replace('\ufeff', '\\ufeff'));
     const proof = await concordat('verify', file, '--genesis', join(swarm.folder, 'genesis.json'));
     expect(proof).toMatchObject({ exitCode: 0, body: { value_text: ALL } });
     const id = String(proof.body['proposal_id']);
-    expect((await concordat('get', id, ...server)).body).toMatchObject({ value_text: ALL });
+    expect((await concordat('proposal', 'get', id, ...server)).body).toMatchObject({ value_text: ALL });
     proposed.set(id, ALL);
   });
 

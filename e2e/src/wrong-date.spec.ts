@@ -115,15 +115,15 @@ describe('after one write under a date a year ahead', () => {
   it('an offline key signs an approval only if its operator states the log time', async () => {
     const file = join(scratch, 'change.json');
     await run('ticket', 'budget', 'restart', 'daily', '--out', file);
-    const sign = ['change', 'sign', file, '--operator-key', at('operator.json')];
+    const sign = ['operator', 'change', 'sign', file, '--operator-key', at('operator.json')];
     expect(await offline(...sign)).toMatchObject({ exitCode: 2 });
     expect(await offline(...sign, '--log-time', logTime)).toMatchObject({ exitCode: 0 });
-    expect(await run('change', 'submit', file)).toMatchObject({ exitCode: 0 });
+    expect(await run('operator', 'change', 'submit', file)).toMatchObject({ exitCode: 0 });
   });
 
   it.each([1, 2])('successor %i has the right time again', async (generation) => {
     const file = join(scratch, `${generation}.snapshot`);
-    expect(await run('snapshot', 'save', file)).toMatchObject({ exitCode: 0 });
+    expect(await run('operator', 'snapshot', 'save', file)).toMatchObject({ exitCode: 0 });
     await up.stop();
     const stoppedAt = new Date(Date.parse(logTime) + generation * 5_000).toISOString();
     up = await LocalUp.start('--nodes', '1', '--no-guards', '--from-snapshot', file, '--stopped-at', stoppedAt);

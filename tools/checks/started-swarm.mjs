@@ -106,7 +106,7 @@ export class StartedSwarm {
     const { nodes = [], guards = [] } = this.#ready ?? {};
     const read = (/** @type {string} */ name) => readFileSync(join(this.#folder, name), 'utf8');
     /** @type {{ recent_decisions: { category: string }[] }} */
-    const history = await this.#concordat('history', '--all', '--limit', '100');
+    const history = await this.#concordat('proposal', 'history', '--all', '--limit', '100');
     return {
       files: readdirSync(this.#folder),
       genesis: read('genesis.json'),

@@ -6,29 +6,45 @@ describe('the command line', () => {
   const refused = [
     { name: 'an unknown command', args: ['frobnicate'], says: "unknown command 'frobnicate'" },
     { name: 'an unknown option', args: ['status', '--frob'], says: "unknown option '--frob'" },
-    { name: 'a missing argument', args: ['get'], says: "missing required argument 'id'" },
+    { name: 'a missing argument', args: ['proposal', 'get'], says: "missing required argument 'id'" },
     { name: 'a surplus argument', args: ['status', 'now'], says: 'too many arguments' },
-    { name: 'an unknown category', args: ['propose', '1', '--category', 'x'], says: 'Allowed choices are general' },
-    { name: 'an unknown priority', args: ['propose', '1', '--priority', 'x'], says: 'Allowed choices are low' },
-    { name: 'a timeout below 1 s', args: ['propose', '1', '--timeout-ms', '999'], says: 'from 1000 to 60000' },
-    { name: 'an invalid proposer id', args: ['propose', '1', '--proposer', 'a b'], says: 'A-Z a-z 0-9 _ -' },
-    { name: 'a limit in exponent notation', args: ['history', '--limit', '1e1'], says: 'from 1 to 100' },
+    {
+      name: 'an unknown category',
+      args: ['proposal', 'submit', '1', '--category', 'x'],
+      says: 'Allowed choices are general',
+    },
+    {
+      name: 'an unknown priority',
+      args: ['proposal', 'submit', '1', '--priority', 'x'],
+      says: 'Allowed choices are low',
+    },
+    { name: 'a timeout below 1 s', args: ['proposal', 'submit', '1', '--timeout', '999ms'], says: 'from 1s to 1m' },
+    { name: 'an invalid proposer id', args: ['proposal', 'submit', '1', '--proposer', 'a b'], says: 'A-Z a-z 0-9 _ -' },
+    { name: 'a limit in exponent notation', args: ['proposal', 'history', '--limit', '1e1'], says: 'from 1 to 100' },
     { name: 'a NATS URL as --server', args: ['status', '--server', 'nats://a:1'], says: 'http://127.0.0.1:8002' },
-    { name: 'an unknown engine', args: ['up', '--protocol', 'raft'], says: 'Allowed choices are pbft, hotstuff' },
+    { name: 'an unknown engine', args: ['up', '--engine', 'raft'], says: 'Allowed choices are pbft, hotstuff' },
     {
       name: 'an unknown engine for `lab bench`',
-      args: ['bench', '--protocol', 'raft'],
+      args: ['lab', 'bench', '--engine', 'raft'],
       says: 'Allowed choices are pbft',
     },
     { name: 'a swarm without members', args: ['up', '--nodes', '0'], says: 'from 1 to 100' },
     { name: 'a swarm name with a dot', args: ['up', '--swarm', 'a.b'], says: 'A-Z a-z 0-9 _ -' },
     { name: 'a port above 65535', args: ['up', '--port', '65536'], says: 'from 1 to 65535' },
-    { name: 'an unknown scenario', args: ['bench', '--scenario', 'x'], says: 'Allowed choices are one-in-flight' },
-    { name: 'a benchmark duration of 0', args: ['bench', '--duration', '0'], says: 'a number above 0' },
-    { name: 'a non-numeric seed', args: ['simulate', '--seed', 'x'], says: 'a whole number from 0' },
-    { name: '--count with --minutes', args: ['simulate', '--count', '2', '--minutes', '1'], says: 'not both' },
-    { name: 'an empty proposal id', args: ['get', ''], says: 'It must be a proposal id' },
-    { name: 'a malformed proposal id', args: ['why', 'n0'], says: 'It must be a proposal id' },
+    {
+      name: 'an unknown scenario',
+      args: ['lab', 'bench', '--scenario', 'x'],
+      says: 'Allowed choices are one-in-flight',
+    },
+    { name: 'a benchmark duration of 0', args: ['lab', 'bench', '--duration', '0'], says: 'a number above 0' },
+    { name: 'a non-numeric seed', args: ['lab', 'simulate', '--seed', 'x'], says: 'a whole number from 0' },
+    {
+      name: '--count with --duration',
+      args: ['lab', 'simulate', '--count', '2', '--duration', '1m'],
+      says: 'not both',
+    },
+    { name: 'an empty proposal id', args: ['proposal', 'get', ''], says: 'It must be a proposal id' },
+    { name: 'a malformed proposal id', args: ['proposal', 'why', 'n0'], says: 'It must be a proposal id' },
     {
       name: 'an empty ballot id',
       args: ['ballot', 'cast', '', 'yes', '--key', 'k'],
@@ -45,8 +61,8 @@ describe('the command line', () => {
 
   it('prints errors as JSON with --json before or after the command', async () => {
     for (const args of [
-      ['--json', 'get'],
-      ['get', '--json'],
+      ['--json', 'proposal', 'get'],
+      ['proposal', 'get', '--json'],
     ]) {
       const { exitCode, out, err } = await run(args);
       expect({ exitCode, out }).toEqual({ exitCode: EXIT.usage, out: '' });
@@ -59,8 +75,8 @@ describe('the command line', () => {
     expect(err).toBe("concordat: unknown command 'frobnicate'\n");
   });
 
-  it.each(['up', 'genesis', 'bench'])('%s --help lists the consensus engines', async (command) => {
-    const { exitCode, out } = await run([command, '--help']);
+  it.each(['up', 'setup genesis', 'lab bench'])('%s --help lists the consensus engines', async (command) => {
+    const { exitCode, out } = await run([...command.split(' '), '--help']);
     expect(exitCode).toBe(EXIT.done);
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       '--engine <engine> consensus engine: pbft needs fewer steps, hotstuff fewer messages (choices: "pbft", "hotstuff"',

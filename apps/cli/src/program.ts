@@ -9,7 +9,6 @@ import { assignStandardStreams } from './arguments/file-arguments';
 import { checkArgumentBytes, requireValidPaths } from './arguments/input-encoding';
 import { addHelp, HELP_LAYOUT } from './help/help';
 import { normalizeArguments } from './arguments/normalized-arguments';
-import { addOldSpellings } from './arguments/renamed-option';
 import { Output, type Surroundings } from './output/output';
 import { Session, type Register } from './session';
 
@@ -65,7 +64,6 @@ export function createProgram(session: Session, commands: readonly Register[]): 
       outputError: () => undefined,
     });
   for (const register of commands) register(program, session);
-  addOldSpellings(program);
   addSwarmDiscovery(program, session);
   acceptDashedIds(program);
   normalizeArguments(program);

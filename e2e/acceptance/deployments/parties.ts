@@ -57,7 +57,7 @@ export class Parties extends Deployment {
 
   async loadContext(): Promise<string> {
     // This runs before the upgrade, and release 0.4.0 has no `client grant`.
-    await this.operator('party grant load --role proposer');
+    await this.operator('client grant load --role proposer');
     return this.alpha.file('load');
   }
 

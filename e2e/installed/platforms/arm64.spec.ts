@@ -43,7 +43,7 @@ describe('on Linux arm64, under QEMU', () => {
 
   it("a member's BLS certificate is valid on this machine's processor", async () => {
     const { folder } = project;
-    await folder.run('concordat', 'decide', '1', '--cert', 'decision.json', '--timeout-ms', '50000');
+    await folder.run('concordat', 'decide', '1', '--cert', 'decision.json', '--timeout', '50s');
     expect(await folder.run(process.execPath, 'node_modules/.bin/concordat', 'verify', 'decision.json')).toContain(
       'valid',
     );

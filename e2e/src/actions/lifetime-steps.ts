@@ -15,16 +15,16 @@ type ClientRole = 'proposer' | 'restricted';
 
 const callerName = ({ kind }: Cell): string => kind.replace('_', '-');
 
-async function party({ swarm }: Cell, ...words: readonly string[]): Promise<void> {
-  const result = await concordat('party', ...words, '--dir', swarm.access.folder, '--timeout-ms', '60000');
-  if (result.exitCode !== 0) throw new Error(`party ${words.join(' ')} failed: ${JSON.stringify(result)}`);
+async function administer({ swarm }: Cell, ...words: readonly string[]): Promise<void> {
+  const result = await concordat(...words, '--dir', swarm.access.folder, '--timeout', '60s');
+  if (result.exitCode !== 0) throw new Error(`${words.join(' ')} failed: ${JSON.stringify(result)}`);
 }
 
 /** Admits a new client, which makes all later calls with its context, and takes the caller's place in the policy. */
 export const admitCaller = (role: ClientRole): Step =>
   steps(async (cell) => {
     const folder = join(cell.swarm.project, randomUUID());
-    await party(cell, 'grant', callerName(cell), '--role', role, '--out', folder);
+    await administer(cell, 'client', 'grant', callerName(cell), '--role', role, '--out', folder);
     const context = join(folder, 'context.json');
     const { key } = JSON.parse(readFileSync(context, 'utf8')) as { key: string };
     await cell.callAs({ context, keyFile: join(folder, key), client: await connect({ context }) });
@@ -32,7 +32,7 @@ export const admitCaller = (role: ClientRole): Step =>
 
 /** Changes the caller's key by revoking its client, and admitting another one. */
 export const revokeAndGrant = (role: ClientRole): Step =>
-  steps(kill, (cell) => party(cell, 'revoke', callerName(cell)), admitCaller(role));
+  steps(kill, (cell) => administer(cell, 'party', 'revoke', callerName(cell)), admitCaller(role));
 
 /** Gives the admitted caller a new key. Its client id stays the same. */
 export const replaceKey = steps(kill, async (cell) => {

@@ -61,7 +61,9 @@ export class ScenarioSwarm {
   /** Starts a swarm of one member from a snapshot of this one, and resumes its tickets. */
   async startSuccessor(): Promise<ScenarioSwarm> {
     const file = join(mkdtempSync(join(this.project, 'backup-')), 'snapshot');
-    expect(await concordat('snapshot', 'save', file, '--swarm', this.access.folder)).toMatchObject({ exitCode: 0 });
+    expect(await concordat('operator', 'snapshot', 'save', file, '--swarm', this.access.folder)).toMatchObject({
+      exitCode: 0,
+    });
     const successor = await ScenarioSwarm.start(dirname(this.project), CLI, '--from-snapshot', file, '--nodes', '1');
     await successor.clients.operator.tickets.resume('all');
     return successor;
@@ -72,7 +74,7 @@ export class ScenarioSwarm {
     await this.closeClients();
     await this.up.end();
     const upgraded = await ScenarioSwarm.launch(this.project, CLI, [], withClockIn(this.project));
-    expect(await concordat('upgrade', '--swarm', this.access.folder)).toMatchObject({ exitCode: 0 });
+    expect(await concordat('member', 'upgrade', '--swarm', this.access.folder)).toMatchObject({ exitCode: 0 });
     return upgraded;
   }
 

@@ -129,7 +129,7 @@ describe('a post on the task board with an idempotency key', () => {
   });
 
   it('is sent without a signing key only if it cannot reach another party', async () => {
-    expect(await run('state', 'quota', '--owners-by-party', 'on')).toMatchObject({ exitCode: 0 });
+    expect(await run('client', 'quota', '--owners-by-party', 'on')).toMatchObject({ exitCode: 0 });
     const before = await lastId();
     const servers = [proxyUrl, proxyUrl.replace('127.0.0.1', 'localhost')];
     await expect(post(await connected({ servers, unverified: true }), 'party')).rejects.toThrow('belongs to one party');
@@ -148,10 +148,10 @@ describe('a post on the task board with an idempotency key', () => {
     const subject = `bft.${swarm}.api.state.app-call`;
     const call = JSON.stringify({ app: 'board', function: 'post', input: INPUT, idempotency_key: 'named' });
     const before = await lastId();
-    expect(JSON.stringify(await run('req', subject, call))).toContain(`${subject}.MEMBER`);
+    expect(JSON.stringify(await run('lab', 'req', subject, call))).toContain(`${subject}.MEMBER`);
     expect(await lastId()).toBe(before);
     for (let count = 0; count < 2; count++)
-      expect(await run('req', `${subject}.node-1`, call)).toMatchObject({ exitCode: 0 });
+      expect(await run('lab', 'req', `${subject}.node-1`, call)).toMatchObject({ exitCode: 0 });
     expect(await lastId()).toBe(before + 1);
   });
 });

@@ -146,7 +146,7 @@ describe.each(['pbft', 'hotstuff'] as const)('the task board in a %s swarm', (en
       await call('ann', 'post', { title: 'after the checkpoint' });
       await settledSequence(swarm);
       rmSync(at('backup'), { force: true });
-      saved = await run('snapshot', 'save', at('backup'), '--server', swarm.member(0).url);
+      saved = await run('operator', 'snapshot', 'save', at('backup'), '--server', swarm.member(0).url);
       expect(saved).toMatchObject({ exitCode: 0, body: { keys: tasks.size + 1 } });
     } while (Number(saved.body['checkpoint']) > before);
     expect(saved.body['checkpoint']).toBeGreaterThan(0);
@@ -155,7 +155,7 @@ describe.each(['pbft', 'hotstuff'] as const)('the task board in a %s swarm', (en
 
   it('keeps its data, code and rules in a successor, which must have protocol 4', async () => {
     await Promise.all(swarm.members.map((member) => member.end('SIGKILL')));
-    const options = ['--from-snapshot', at('backup'), '--no-guards', '--protocol', engine, '--nats', swarm.nats.url];
+    const options = ['--from-snapshot', at('backup'), '--no-guards', '--engine', engine, '--nats', swarm.nats.url];
     const older = LocalUp.start(...options, '--protocol-version', '3').then((up) => up.stop());
     await expect(older).rejects.toThrow('it has applications, so the successor needs protocol 4, not 3');
     successor = await LocalUp.start(...options);

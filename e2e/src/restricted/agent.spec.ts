@@ -233,7 +233,7 @@ describe('a restricted agent', () => {
   });
 
   it('gets the cause of a refusal from the command', async () => {
-    for (const line of ['state get hidden', 'state watch hidden', 'history'])
+    for (const line of ['state get hidden', 'state watch hidden', 'proposal history'])
       await expect(run(line)).rejects.toThrow('restricted');
   });
 });

@@ -29,7 +29,10 @@ beforeAll(async () => {
   await party.run('concordat party found --swarm prod *.party.json');
   party.start('concordat run');
   await until('the member is healthy', async () => (await party.call('health'))['status'] === 'healthy');
-  await party.run('concordat party grant agent --role restricted', 'concordat party grant control');
+  await party.run(
+    'concordat client grant agent --role restricted',
+    'concordat client grant control --with-token --with-nkey',
+  );
   await party.run('concordat client show --context agent/context.json');
 });
 afterAll(async () => {

@@ -7,7 +7,7 @@ const V8_FLAGS = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--sin
 
 /** Runs `concordat lab simulate` as a user would. Fails if it finds a violation or misses its planted defect. */
 export async function simulate(args: readonly (string | number)[], nodeFlags: readonly string[] = []): Promise<Report> {
-  const command = [...nodeFlags, CLI, 'simulate', '--json', ...args.map(String)];
+  const command = [...nodeFlags, CLI, 'lab', 'simulate', '--json', ...args.map(String)];
   const { error, stdout } = await new Promise<{ error: Error | null; stdout: string }>((resolve) => {
     execFile(process.execPath, command, { maxBuffer: 2 ** 26 }, (error, stdout) => resolve({ error, stdout }));
   });
@@ -21,7 +21,7 @@ export async function simulate(args: readonly (string | number)[], nodeFlags: re
 
 /** Runs `count` schedules from the seed `first` on, in one process. */
 async function sweep(engine: string, flags: readonly string[], first: number, count: number): Promise<Report> {
-  const args = ['--protocol', engine, ...flags, '--seed', first, '--count', count, '--jobs', 1];
+  const args = ['--engine', engine, ...flags, '--seed', first, '--count', count, '--jobs', 1];
   const report = await simulate(args, V8_FLAGS);
   expect(report).toMatchObject({ schedules: count, canary: { unseen: [] } });
   return report;

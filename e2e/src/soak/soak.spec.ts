@@ -105,7 +105,7 @@ describe('a soak run', () => {
   });
 
   it.each([
-    ['a violation', { violations: [{ rule: 'agreement', replay: 'simulate --seed 5' }] }, 'simulate --seed 5'],
+    ['a violation', { violations: [{ rule: 'agreement', replay: 'lab simulate --seed 5' }] }, 'lab simulate --seed 5'],
     ['an undetected planted defect', { violations: [], canary: { unseen: ['one-vote'] } }, 'one-vote'],
   ])('fails if the simulator reports %s', (_, report, message) => {
     const plan = checkoutWith(`console.log('${JSON.stringify(report)}'); process.exitCode = 1;`);

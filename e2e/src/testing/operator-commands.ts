@@ -17,7 +17,7 @@ export async function exitCodesWith(keyFiles: readonly string[], ...command: rea
 
 /** Creates a key with `concordat setup key`, and returns the option that names its public key. */
 export async function newKeyOption(file: string): Promise<string> {
-  const { body } = await concordat('key', file);
+  const { body } = await concordat('setup', 'key', file);
   return `--public-key=${String(body['public_key'])}`;
 }
 

@@ -29,7 +29,15 @@ export class Provisioned {
   static async start(nodes: number, more: readonly string[] = []): Promise<Provisioned> {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-locked-'));
     const names = ['--swarm', SWARM, '--nodes', String(nodes), '--nats-server', SERVER, ...more];
-    const made = await concordat('provision', '--out', folder, ...names, '--nats-store', join(folder, 'streams'));
+    const made = await concordat(
+      'setup',
+      'provision',
+      '--out',
+      folder,
+      ...names,
+      '--nats-store',
+      join(folder, 'streams'),
+    );
     if (made.exitCode !== 0) throw new Error(JSON.stringify(made.body));
     const lines: string[] = [];
     return new Provisioned(folder, await launch(folder, await freePort(), lines), lines);

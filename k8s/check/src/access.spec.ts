@@ -98,8 +98,6 @@ describe('the Ingresses', () => {
   it.each([
     ['the last member is node-3', { approverPage: { ...PAGE, member: 'node-4' } }],
     ['its own host name', { approverPage: PAGE, api: PAGE }],
-    ['needs release 0.5.0', { approverPage: PAGE, image: { tag: '0.4.0' } }],
-    ['needs release 0.5.0', { approverPage: { service: { enabled: true } }, image: { tag: '0.4.0' } }],
   ])('reject values with the error "%s"', (error, values) => {
     expect(() => render(values)).toThrow(error);
   });
@@ -163,12 +161,5 @@ describe('the values of release 0.4.0', () => {
     const pages = [{ approverPage: PAGE }, { approverPage: { service: { enabled: true } } }];
     for (const values of [{ api: API }, ...pages, { podSecurityContext: { runAsUser: 7 } }])
       expect(render(values, './reused').objects).toEqual(render(values).objects);
-  });
-
-  it("pass no newer option to that release's images", () => {
-    const newer = /--kubernetes|--update/g;
-    expect(JSON.stringify(render({}).objects).match(newer)).toHaveLength(2);
-    for (const tag of ['0.4.0', '0.4.0@sha256:abcd'])
-      expect(JSON.stringify(render({ image: { tag } }).objects)).not.toMatch(newer);
   });
 });

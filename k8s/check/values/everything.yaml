@@ -1,7 +1,7 @@
 swarm: everything
 image: { registry: registry.example.org/concordat, tag: 1.2.3, pullPolicy: Always, pullSecrets: [registry] }
 storageAccessMode: ReadWriteOnce
-identities: { operators: 3, operatorThreshold: 2, options: [--protocol, hotstuff] }
+identities: { operators: 3, operatorThreshold: 2, options: [--engine, hotstuff] }
 members:
   founders: 10
   storage: { size: 100Gi, className: fast }

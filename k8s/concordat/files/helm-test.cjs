@@ -23,8 +23,6 @@ const readiness = (index) =>
   }).catch((error) => `no response (${error.message}): run kubectl describe pod ${service.hostname}-${index}`);
 
 async function decide() {
-  // The image may be of a release whose `decide` takes no genesis.
-  const trusted = concordat('decide', '--help').stdout.includes('--genesis') ? GENESIS : [];
   const deadline = performance.now() + Number(process.env.WAIT_SECONDS) * 1_000;
   for (;;) {
     const { status, stdout, stderr } = concordat(
@@ -32,7 +30,7 @@ async function decide() {
       '{"action":"helm-test"}',
       '--cert=/tmp/decision.json',
       '--json',
-      ...trusted,
+      ...GENESIS,
     );
     if (status === 0) return;
     if (REFUSED.test(stderr))
@@ -55,8 +53,7 @@ function run(...args) {
 decide()
   .then(() => {
     // The members may have changed since the genesis. The members of each epoch sign the next member table.
-    // The image may be of an earlier release, so this is the command name that all releases know.
-    run('epochs', '--out=/tmp/epochs.json');
+    run('audit', 'epochs', '--out=/tmp/epochs.json');
     process.stdout.write(run('verify', '/tmp/decision.json', '--epochs=/tmp/epochs.json'));
   })
   .catch(({ message }) => {

@@ -40,11 +40,6 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- printf "%s/%s:%s" $root.Values.image.registry (index . 1) ($root.Values.image.tag | default $root.Chart.AppVersion) -}}
 {{- end }}
 
-{{/* Returns "true" if image.tag selects release 0.4.0 or an earlier one, whose command lacks the newer options. */}}
-{{- define "concordat.hasOldImages" -}}
-{{- if regexMatch "^v?0\\.[1-4]\\.0($|[-@])" .Values.image.tag }}true{{ end -}}
-{{- end }}
-
 {{/* Returns "true" if the approvers' page has its own Ingress. */}}
 {{- define "concordat.hasApproverIngress" -}}
 {{- if dig "ingress" "enabled" false (.Values.approverPage | default dict) }}true{{ end -}}

@@ -44,9 +44,6 @@ spec:
 {{- if include "concordat.publishesApprovers" . }}
 {{- $page := printf "%s-approvers" $name }}
 {{- $scheme := include "concordat.scheme" . }}
-{{- if include "concordat.hasOldImages" . }}
-{{- fail (printf "approverPage needs release 0.5.0 or newer, but image.tag is %s" .Values.image.tag) }}
-{{- end }}
 {{- if include "concordat.hasApproverIngress" . }}
 {{- $ingress := deepCopy .Values.approverPage.ingress }}
 {{- if and .Values.api.ingress.enabled (eq $ingress.host .Values.api.ingress.host) }}

@@ -35,11 +35,7 @@ spec:
         - name: permissions
           image: {{ include "concordat.image" (list $ "cli") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          {{- if include "concordat.hasOldImages" . }}
-          command: [cp, -f, /etc/nats/nats-server.conf, /config/nats-server.conf]
-          {{- else }}
           args: [setup, nats-config, --update=/etc/nats/nats-server.conf, --out=/config/nats-server.conf]
-          {{- end }}
           {{- include "concordat.container" . | nindent 10 }}
           env: &pod-name
             - name: POD_NAME

@@ -25,11 +25,11 @@
 {{- end }}
 {{ include "concordat.secretsJob" (list $ "provision" "pre-install" $secrets) }}
       initContainers:
-        {{- /* The image may be of an earlier release, so both containers use the names that all releases know. */}}
         - name: provision
           image: {{ include "concordat.image" (list $ "cli") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
+            - setup
             - provision
             - --out=/swarm/identities
             - --swarm={{ .Values.swarm }}
@@ -39,16 +39,14 @@
             - --operator-threshold={{ . }}
             {{- end }}
             - --nats-store=/data
-            {{- if not (include "concordat.hasOldImages" .) }}
             - --kubernetes={{ $api }}.{{ .Release.Namespace }}
             {{- if not .Values.api.tls }}
             - --plain-http
             {{- end }}
             {{- with .Values.nats.externalUrl }}
-            - {{ printf "--nats-url=%s" . | quote }}
+            - {{ printf "--nats=%s" . | quote }}
             {{- if eq (toString ($.Values.members.settings).NATS_TLS_CA_FILE) "" }}
             - --nats-public-ca
-            {{- end }}
             {{- end }}
             {{- end }}
             {{- if .Values.identities.snapshotVolume }}
@@ -71,7 +69,7 @@
         - name: store
           image: {{ include "concordat.image" (list $ "cli") }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [secrets, create, --from=/swarm/identities, --prefix={{ include "concordat.secretPrefix" . }}]
+          args: [setup, secrets, create, --from=/swarm/identities, --prefix={{ include "concordat.secretPrefix" . }}]
           # Some clusters add proxy variables to every pod.
           env: [{ name: no_proxy, value: '*' }]
           {{- include "concordat.provisioning" . | nindent 10 }}

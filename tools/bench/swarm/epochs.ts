@@ -17,7 +17,7 @@ const CLIENT = JSON.stringify(join(ROOT, 'dist/client/index.cjs'));
 
 /** Each program starts, makes one verified read, and ends. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
-  command: [process.execPath, CLI, 'state', 'list', '--timeout-ms', '120000'],
+  command: [process.execPath, CLI, 'state', 'list', '--timeout', '120s'],
   JavaScript: [
     process.execPath,
     '-e',

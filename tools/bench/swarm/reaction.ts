@@ -113,10 +113,19 @@ async function attacks(): Promise<void> {
     const where = ['--genesis', join(up.folder, 'genesis.json'), '--orchestrator', up.urlOf('orchestrator')];
     await until(
       'maximum protection',
-      async () => (await concordat('override', 'level', 'maximum', ...where)).exitCode === 0,
+      async () => (await concordat('guard', 'override', 'level', 'maximum', ...where)).exitCode === 0,
     );
     for (const kind of ATTACKS) {
-      const { body } = await concordat('attack', kind, '--data', up.folder, '--duration', '30', '--until-answered');
+      const { body } = await concordat(
+        'lab',
+        'attack',
+        kind,
+        '--data',
+        up.folder,
+        '--duration',
+        '30',
+        '--until-answered',
+      );
       if ('error' in body) throw new Error(`the ${kind} attack failed: ${JSON.stringify(body)}`);
       const { detected, answered } = body as Record<string, { readonly after_ms: number } | null>;
       const ms = detected && answered ? answered.after_ms - detected.after_ms : undefined;

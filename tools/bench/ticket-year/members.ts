@@ -127,10 +127,10 @@ export async function openWithMembers(opening: Opening): Promise<void> {
     await command(up, 'ticket', 'resume', '--all');
     await measure('payments', () => pay(up, opening));
     await measure('compaction', () => compact(up));
-    await measure('snapshot save', () => command(up, 'snapshot', 'save', `${snapshotFile}.2`));
+    await measure('snapshot save', () => command(up, 'operator', 'snapshot', 'save', `${snapshotFile}.2`));
     up = await up.restart(() => undefined);
     report('restart from the page files');
-    await measure('state transfer', () => command(up, 'add-node', '--detach'));
+    await measure('state transfer', () => command(up, 'member', 'add-node', '--detach'));
   } finally {
     await up.stop();
   }

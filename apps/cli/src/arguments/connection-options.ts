@@ -3,7 +3,7 @@ import { genesisOption } from '../discovery/parts';
 import { serverOption } from '../session';
 import { brokerOptions } from './broker-options';
 import { pinOption } from './epoch-pin';
-import { timeoutOption } from './renamed-option';
+import { timeoutOption } from './time-option';
 
 /** The default of `--timeout`. */
 export const TIMEOUT_MS = 10_000;

@@ -1,6 +1,6 @@
 import { EXIT } from '@concordat/tooling';
 import { loadAllCommands } from '../commands/command-table';
-import { fullNameOf } from '../commands/old-names';
+import { fullNameOf } from '../commands/command-names';
 import { type Register } from '../session';
 import { run } from '../testing/captured';
 import { inertProgram, visibleBelow } from '../testing/inert-program';

@@ -1,6 +1,6 @@
 import { isInputStream, isStandardInput, STANDARD_STREAM, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { fullNameOf, OLD_NAMES } from '../commands/old-names';
+import { fullNameOf } from '../commands/command-names';
 import { isStandardError, isStandardOutput } from '../output/output-target';
 import { type Session } from '../session';
 import { placeholderOf } from './normalized-arguments';
@@ -24,7 +24,7 @@ const withRole = (role: FileRole, ...names: string[]): [string, FileRole][] => n
 
 /** The roles by `COMMAND NAME`, by `COMMAND` and by `NAME`, in this order of precedence. Any other file is an input. */
 const ROLES: ReadonlyMap<string, FileRole> = new Map([
-  ...withRole('output', '--out', '--cert', '--export', '--checkpoint', '--change-file'),
+  ...withRole('output', '--out', '--output-report', '--cert', '--export', '--checkpoint', '--change-file'),
   ...withRole('output', 'state get --proof', 'audit log export <file>', 'operator snapshot save <file>'),
   ...withRole('update', 'operator change sign <file>'),
   ...withRole('input', 'operator change show <change>', 'context follow <party>'),
@@ -39,13 +39,9 @@ const REFUSALS: Partial<Record<FileRole, string>> = {
   directory: 'it names a directory',
 };
 
-const currentNameOf = (command: Command): string =>
-  OLD_NAMES.get(fullNameOf(command)) ??
-  (command.parent === null ? '' : `${currentNameOf(command.parent)} ${command.name()}`.trim());
-
 /** Returns the arguments and options of a command that name files or directories. */
 export function fileArgumentsOf(command: Command): FileArgument[] {
-  const commandName = currentNameOf(command);
+  const commandName = fullNameOf(command);
   const described = (name: string, placeholder: string, value: unknown): FileArgument[] => {
     const paths = [value].flat().filter((each) => typeof each === 'string');
     const own = ROLES.get(`${commandName} ${name}`);
@@ -59,10 +55,9 @@ export function fileArgumentsOf(command: Command): FileArgument[] {
     ...command.registeredArguments.flatMap((argument, at) =>
       described(`<${argument.name()}>`, argument.name(), command.processedArgs[at]),
     ),
-    ...command.options
-      // An old spelling sets the value of the current one.
-      .filter((option, at, all) => all.findIndex((each) => each.attributeName() === option.attributeName()) === at)
-      .flatMap((option) => described(`--${option.name()}`, placeholderOf(option), values[option.attributeName()])),
+    ...command.options.flatMap((option) =>
+      described(`--${option.name()}`, placeholderOf(option), values[option.attributeName()]),
+    ),
   ];
 }
 

@@ -1,6 +1,6 @@
 import { type Argument, type Command } from 'commander';
 import { loadAllCommands } from '../commands/command-table';
-import { commandAt, fullNameOf } from '../commands/old-names';
+import { commandAt, fullNameOf } from '../commands/command-names';
 import { run } from '../testing/captured';
 import { inertProgram, parsed, visibleBelow } from '../testing/inert-program';
 import { INEFFECTIVE } from './ignored-options';
@@ -41,12 +41,12 @@ describe('the command line', () => {
     ['state get k --nats nats://a:hunter2@one --nats nats://two', '--nats is given twice'],
     ['state get k --server http://a:hunter2@one', '--server is invalid'],
     ['--context one state get k --context two', '--context is given twice'],
-    ['state get k --timeout 1s --timeout-ms 2000', '--timeout and --timeout-ms'],
+    ['state get k --timeout 1s --timeout 2s', '--timeout is given twice'],
     ['ticket policy update pay --budget daily --no-budget', '--budget and --no-budget'],
     ['client grant payer --quota keys=1 --quota keys=2', '--quota is given twice'],
     ['state delete k --all', '--all has no effect without --prefix'],
     ['ticket run --kind pay --reuse -- true', '--reuse has no effect without --once'],
-    ['key new.nk --nkey --bls', '--bls has no effect with --nkey'],
+    ['setup key new.nk --nkey --bls', '--bls has no effect with --nkey'],
     ['audit evidence 00 --node-id node-0', '--node-id has no effect with <id>'],
   ])('rejects `%s`', async (line, message) => {
     const { exitCode, err } = await run(line.split(' '));

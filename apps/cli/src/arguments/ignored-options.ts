@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '@concordat/tooling';
 import { type Command, type Option } from 'commander';
-import { fullNameOf, OLD_NAMES } from '../commands/old-names';
+import { fullNameOf } from '../commands/command-names';
 
 /** An option, and the options or arguments without which (`needs`) or with which (`not`) it has no effect. */
 type Rule = { readonly flag: string } & ({ readonly needs: readonly string[] } | { readonly not: readonly string[] });
@@ -77,8 +77,7 @@ export function rejectIgnoredOptions(program: Command): void {
     return parse(args);
   };
   program.hook('preAction', (_, command) => {
-    const name = fullNameOf(command);
-    rejectIneffective(command, INEFFECTIVE[OLD_NAMES.get(name) ?? name] ?? []);
+    rejectIneffective(command, INEFFECTIVE[fullNameOf(command)] ?? []);
   });
 }
 

@@ -11,12 +11,21 @@ describe('command-line input normalization', () => {
 
   it('strips quotes and carriage returns from paths and numbers', async () => {
     const args = ['--nodes', '4\r', '--keys', `"${at('keys')}"`, '--out', `${at('genesis.json')}\r`];
-    expect(await run(['genesis', ...args])).toMatchObject({ exitCode: EXIT.done });
+    expect(await run(['setup', 'genesis', ...args])).toMatchObject({ exitCode: EXIT.done });
     expect([existsSync(at('keys/node-3/key.json')), existsSync(at('genesis.json'))]).toEqual([true, true]);
   });
 
   it('rejects a path with an unexpanded ~, and names the option', async () => {
-    const { exitCode, err } = await run(['genesis', '--nodes', '4', '--keys', '~/keys', '--out', at('other.json')]);
+    const { exitCode, err } = await run([
+      'setup',
+      'genesis',
+      '--nodes',
+      '4',
+      '--keys',
+      '~/keys',
+      '--out',
+      at('other.json'),
+    ]);
     expect([exitCode, existsSync(at('other.json'))]).toEqual([EXIT.usage, false]);
     expect(err).toMatch(/--keys.*full path/);
   });
@@ -33,8 +42,8 @@ describe('command-line input normalization', () => {
       'POST /api/v1/propose': () => ({ status: 202, body: { proposal_id: 'n:0:1' } }),
     });
     const env = { CONCORDAT_URL: `"${server.url}/"\r`, CONCORDAT_TOKEN: '"token"\r' };
-    expect(await run(['propose', ' "a" '], env)).toMatchObject({ exitCode: EXIT.done });
-    expect(await run(['propose', ' a '], env)).toMatchObject({ exitCode: EXIT.done });
+    expect(await run(['proposal', 'submit', ' "a" '], env)).toMatchObject({ exitCode: EXIT.done });
+    expect(await run(['proposal', 'submit', ' a '], env)).toMatchObject({ exitCode: EXIT.done });
     expect(server.requests.map(({ body }) => body)).toMatchObject([{ value: 'a' }, { value: ' a ' }]);
     await server.close();
   });

@@ -15,7 +15,7 @@ const keyIn = (file: string): string => toBase64Url(readMemberKey(file).publicKe
 const tableOf = (text: string): EpochTable => genesisFromJson(JSON.parse(text)).table;
 
 describe('operator options of `concordat setup genesis`', () => {
-  const genesis = (...more: string[]) => run(['genesis', '--member', `m=${newKey()}`, ...more]);
+  const genesis = (...more: string[]) => run(['setup', 'genesis', '--member', `m=${newKey()}`, ...more]);
   const three = [1, 2, 3].map(() => `--operator=${newKey()}`);
 
   it.each([
@@ -57,7 +57,7 @@ describe('operator options of `concordat setup genesis`', () => {
 
 describe('operator options of `concordat setup provision`', () => {
   const provision = (out: string, ...more: string[]) =>
-    run(['provision', '--out', out, '--nodes=1', '--json', ...more]);
+    run(['setup', 'provision', '--out', out, '--nodes=1', '--json', ...more]);
 
   it("record the operators and their approval threshold in the genesis, so a rerun works without the operators' key files", async () => {
     const out = join(temporary.path, 'three');
@@ -80,7 +80,9 @@ describe('operator options of `concordat setup provision`', () => {
 
   it('let the number of operators follow a threshold, and the number of members follow --f', async () => {
     const out = join(temporary.path, 'following');
-    expect((await run(['provision', '--out', out, '--operator-threshold=2', '--f=2'])).exitCode).toBe(EXIT.done);
+    expect((await run(['setup', 'provision', '--out', out, '--operator-threshold=2', '--f=2'])).exitCode).toBe(
+      EXIT.done,
+    );
     const { table } = readGenesisFile(join(out, 'node-0', 'genesis.json'));
     expect([table.operators.length, table.members.length]).toEqual([2, 7]);
   });

@@ -2,13 +2,12 @@ import { PROFILES } from '@concordat/local-swarm';
 import { CERTIFICATE_FORMS, ENGINES, PROTOCOL_VERSION } from '@concordat/protocol';
 import { Option, type Command } from 'commander';
 import { integer } from './options';
-import { RenamedOption } from './renamed-option';
 
-/** Creates the `--engine` option, whose value is `protocol`. */
+/** Creates the `--engine` option. */
 export const engineOption = (): Option =>
-  new RenamedOption('--engine <engine>', 'consensus engine: pbft needs fewer steps, hotstuff fewer messages', {
-    was: '--protocol <engine>',
-  }).choices(Object.keys(ENGINES));
+  new Option('--engine <engine>', 'consensus engine: pbft needs fewer steps, hotstuff fewer messages').choices(
+    Object.keys(ENGINES),
+  );
 
 /** Adds the protocol options of a new swarm to a command. */
 export const swarmFormOptions = (command: Command): Command =>

@@ -37,9 +37,9 @@ it.each(['--operator-key', '--member-key'])(
   '`concordat operator change --out` does not read the key file passed with %s, because the saved administrative action is signed later',
   async (option) => {
     const member = await FakeServer.listen({});
-    const reach = ['--genesis', genesis, '--server', member.url, '--timeout-ms', '100'];
+    const reach = ['--genesis', genesis, '--server', member.url, '--timeout', '100ms'];
     const { err } = await run(
-      ['change', 'withdraw', swarm.id, option, at('offline.json'), '--out', at('out'), ...reach],
+      ['operator', 'change', 'withdraw', swarm.id, option, at('offline.json'), '--out', at('out'), ...reach],
       {
         CONCORDAT_KEY_FILE: at('client.json'),
       },

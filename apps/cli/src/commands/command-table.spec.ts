@@ -20,13 +20,13 @@ describe('lazy loading of CLI commands', () => {
     '--help',
     'help',
     'help state',
-    'help succeed',
+    'help operator sign-succession',
     '--help lock',
     '--json state get',
     '-- state --help',
-    'succeed --help',
+    'operator sign-succession --help',
     'stat',
-    'suceed',
+    'operator sign-sucession',
     'state gte',
     '--jsno state',
     'help stat',
@@ -35,9 +35,9 @@ describe('lazy loading of CLI commands', () => {
     'member jion',
     'help member what-if join',
     'member help join',
-    'party help grant',
+    'client help grant',
     'client --context prod grant',
-    'log --help',
+    'audit log --help',
   ])('produces the same output as loading all commands up front (command line: `concordat %s`)', async (line) => {
     const args = line.split(' ').filter(Boolean);
     expect(await run(args)).toEqual(await run(args, {}, await loadAllCommands()));

@@ -1,5 +1,4 @@
 import { type Register } from '../session';
-import { OLD_NAMES, registerOldName } from './old-names';
 
 /** A file that registers commands. The bundler puts each `import()` into a separate chunk. */
 interface CommandModule {
@@ -108,7 +107,7 @@ const registerNames =
   };
 
 /** Loads the commands whose full names are wanted. Of the others, only the names are registered. */
-function loadCurrentNames(isWanted: (name: string) => boolean): Promise<Register[]> {
+function loadCommands(isWanted: (name: string) => boolean): Promise<Register[]> {
   return Promise.all(
     Object.entries(COMMAND_MODULES).map(async ([parentName, modules]): Promise<Register> => {
       const registers = await Promise.all(
@@ -129,14 +128,7 @@ const isStartOf =
   (name: string): boolean =>
     `${line} `.startsWith(`${name} `);
 
-async function loadCommands(isWanted: (name: string) => boolean): Promise<Register[]> {
-  const registers = await loadCurrentNames(isWanted);
-  for (const [oldName, name] of OLD_NAMES)
-    if (isWanted(oldName)) registers.push(registerOldName(oldName, name, await loadCurrentNames(isStartOf(name))));
-  return registers;
-}
-
-/** Loads every command, under its current name and its old names. */
+/** Loads every command. */
 export const loadAllCommands = (): Promise<Register[]> => loadCommands(() => true);
 
 /** Loads the command that a command line runs or shows the help of. */

@@ -114,8 +114,8 @@ describe('the CLI with a saved connection profile selected', () => {
   it.each([
     'status --server {test.servers}',
     'CONCORDAT_URL={test.servers} status',
-    'CONCORDAT_CONTEXT=prod log tail --server {test.memoryLogger}',
-    'epochs --genesis {test.genesis} --server {test.servers}',
+    'CONCORDAT_CONTEXT=prod audit log tail --server {test.memoryLogger}',
+    'audit epochs --genesis {test.genesis} --server {test.servers}',
   ])(
     'sends no access token, and warns that the profile is ignored, if given a server outside the profile: `%s`',
     async (line) => {
@@ -126,11 +126,11 @@ describe('the CLI with a saved connection profile selected', () => {
 
   it.each([
     ['status --context prod --server {test.servers}', '--server names an address that is not in the context prod'],
-    ['log verify --context prod --witness {test.servers}', '--witness names an address'],
-    ['req a --context prod --nats {prod.nats},{test.nats}', '--nats names an address'],
-    ['epochs --context prod --genesis {test.genesis}', '--genesis names a genesis'],
+    ['audit log verify --context prod --witness {test.servers}', '--witness names an address'],
+    ['lab req a --context prod --nats {prod.nats},{test.nats}', '--nats names an address'],
+    ['audit epochs --context prod --genesis {test.genesis}', '--genesis names a genesis'],
     ['CONCORDAT_CONTEXT=prod CONCORDAT_URL={test.servers} status', 'remove CONCORDAT_URL or CONCORDAT_CONTEXT'],
-    ['CONCORDAT_CONTEXT=prod CONCORDAT_URL={prod.servers} NATS_URL={test.nats} req a', 'NATS_URL names an address'],
+    ['CONCORDAT_CONTEXT=prod CONCORDAT_URL={prod.servers} NATS_URL={test.nats} lab req a', 'NATS_URL names an address'],
     ['status --context prod --swarm local', 'either --context or --swarm'],
     ['status --context ', 'It must be a name'],
     ['CONCORDAT_CONTEXT=prd status', 'there is no context prd: choose local or prod or test'],
@@ -143,21 +143,21 @@ describe('the CLI with a saved connection profile selected', () => {
   });
 
   it('sends no credentials to an address that the profile does not list', async () => {
-    const { session } = await resolved('log tail');
+    const { session } = await resolved('audit log tail');
     await apiAt(swarms.test.server.url, session).call('get_cluster_status');
     expect(contacted()).toEqual(['test: no token']);
   });
 
   it("presents the profile's NATS credential only to the broker that the profile lists", async () => {
     const nkeyOf = async (line: string): Promise<unknown> => brokerFilesOf({}, (await resolved(line)).session).nkeyFile;
-    expect(await nkeyOf('req a')).toBe(swarms.prod.context.nkey);
-    expect(await nkeyOf('req a --nats {test.nats}')).toBeUndefined();
-    expect(await nkeyOf('NATS_URL={test.nats} req a')).toBeUndefined();
+    expect(await nkeyOf('lab req a')).toBe(swarms.prod.context.nkey);
+    expect(await nkeyOf('lab req a --nats {test.nats}')).toBeUndefined();
+    expect(await nkeyOf('NATS_URL={test.nats} lab req a')).toBeUndefined();
   });
 
   it('does not fall back to a default address for a service that the profile does not list', async () => {
     changeProd({ memoryLogger: undefined });
-    expect((await run(...parse('log tail'))).err).toContain('the context prod has no memory-logger address');
+    expect((await run(...parse('audit log tail'))).err).toContain('the context prod has no memory-logger address');
     expect(contacted()).toEqual([]);
   });
 
@@ -178,7 +178,7 @@ describe('the CLI with a saved connection profile selected', () => {
   it('passes all member addresses in the profile to `operator snapshot save`', async () => {
     const servers = [swarms.prod.server.url, `${swarms.prod.server.url}/second`];
     changeProd({ servers });
-    const { session } = await resolved('snapshot save file');
+    const { session } = await resolved('operator snapshot save file');
     expect(membersOf({}, session).map(({ server }) => server)).toEqual(servers);
   });
 
@@ -208,11 +208,11 @@ describe('the CLI with a saved connection profile selected', () => {
   );
 
   it.each([
-    ['leave --node-id n', 'prod'],
-    ['appoint --role orchestrator --until 2099-01-01 --out a.json', 'prod'],
+    ['member leave --node-id n', 'prod'],
+    ['guard appoint --role orchestrator --until 2099-01-01 --out a.json', 'prod'],
     ['ticket revoke 1 --as-operator', 'prod'],
-    ['leave --node-id n --operator-key {test.operatorKey}', 'test'],
-    ['leave --node-id n --member-key key.json', undefined],
+    ['member leave --node-id n --operator-key {test.operatorKey}', 'test'],
+    ['member leave --node-id n --member-key key.json', undefined],
     ['ticket revoke 1', undefined],
   ] as const)(
     "uses the profile's operator key only for operator commands that specify no other key (command `%s`, operator key: %s)",
@@ -271,7 +271,7 @@ describe('the CLI with a saved connection profile selected', () => {
       },
     );
 
-    it.each(['down', 'replace-node --node-id n'])(
+    it.each(['down', 'member replace-node --node-id n'])(
       'refuses to stop or modify the local cluster unless the user selects that cluster explicitly: `%s`',
       async (line) => {
         expect((await run(...parse(line))).err).toContain('selects the context prod: choose a local swarm');

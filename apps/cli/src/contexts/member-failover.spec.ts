@@ -52,7 +52,7 @@ describe('a command whose context lists the members of several parties', () => {
   });
 
   it('does not repeat a write that a member may have executed', async () => {
-    const { err } = await against(['INTERNAL', 'INTERNAL', 'INTERNAL', 'INTERNAL'], 'propose 1');
+    const { err } = await against(['INTERNAL', 'INTERNAL', 'INTERNAL', 'INTERNAL'], 'proposal submit 1');
     expect(err).toContain('may have been executed');
     expect(servers.flatMap(({ requests }) => requests).filter(({ method }) => method === 'POST')).toHaveLength(1);
   });
@@ -69,6 +69,6 @@ describe('a command whose context lists the members of several parties', () => {
     [['down', 'UNAUTHENTICATED', 'UNAUTHENTICATED', 'UNAUTHENTICATED'], 'ECONNREFUSED'],
     [['down', 'OTHER_PARTY', 'OTHER_PARTY', 'OTHER_PARTY'], 'ECONNREFUSED'],
   ])('reports the cause, and not the last failure, of %j', async (behaviours, cause) => {
-    expect((await against(behaviours, 'propose 1 --proposer me')).err).toContain(cause);
+    expect((await against(behaviours, 'proposal submit 1 --proposer me')).err).toContain(cause);
   });
 });

@@ -3,7 +3,7 @@ import { type Command } from 'commander';
 import type { ContextChoice } from '../contexts/context-choice';
 import { contextFlagOf, selectionOf } from '../contexts/selection';
 import { type Session } from '../session';
-import { fullNameOf } from '../commands/old-names';
+import { fullNameOf } from '../commands/command-names';
 import { PartOption } from './parts';
 
 /**

@@ -179,22 +179,27 @@ describe('member selection in a local swarm', () => {
     expect(await asked('', '--swarm', 'a', '--server', url)).toContain('"stranger"');
   });
 
-  it.each(['status', 'propose 1', 'log tail', 'req x', 'override level minimal', 'protect', 'ballot list'])(
-    '`%s` does not contact the stale address of a killed swarm',
-    async (line) => {
-      const stranger = await member(OTHER_ID, 'stranger');
-      await lay({ name: 'a', state: 'killed', members: () => [stranger.url] });
-      await closeDefaultPorts();
-      const { exitCode, err } = await run(line.split(' '), env);
-      expect([exitCode, err, stranger.requests]).toEqual([EXIT.unreachable, expect.stringContaining('was killed'), []]);
-    },
-  );
+  it.each([
+    'status',
+    'proposal submit 1',
+    'audit log tail',
+    'lab req x',
+    'guard override level minimal',
+    'guard protect',
+    'ballot list',
+  ])('`%s` does not contact the stale address of a killed swarm', async (line) => {
+    const stranger = await member(OTHER_ID, 'stranger');
+    await lay({ name: 'a', state: 'killed', members: () => [stranger.url] });
+    await closeDefaultPorts();
+    const { exitCode, err } = await run(line.split(' '), env);
+    expect([exitCode, err, stranger.requests]).toEqual([EXIT.unreachable, expect.stringContaining('was killed'), []]);
+  });
 });
 
 describe('`concordat down` (stops a local cluster)', () => {
   it('when repeated after the cluster has stopped, does not stop a cluster of the same name in another directory', async () => {
     const [own, other] = [await lay({ name: 'a' }), await lay({ name: 'a', from: 'there' })];
-    expect((await run(['down', '--timeout-ms', '50'], env)).err).toContain('has not stopped within 0.05 s');
+    expect((await run(['down', '--timeout', '50ms'], env)).err).toContain('has not stopped within 0.05 s');
     await aborted(own.control?.stopping ?? AbortSignal.abort());
     removeAddresses(own.folder);
     await own.control?.close();
@@ -214,7 +219,7 @@ describe('`concordat down` (stops a local cluster)', () => {
 
   it("fails if the cluster's launcher process was killed but a member still listens on its port", async () => {
     await lay({ name: 'a', state: 'killed', members: async (id) => [(await member(id, 'left')).url] });
-    const { exitCode, err } = await run(['down', '--timeout-ms', '1'], env);
+    const { exitCode, err } = await run(['down', '--timeout', '1ms'], env);
     expect([exitCode, err]).toEqual([EXIT.no, expect.stringContaining('still listens on port')]);
   });
 });

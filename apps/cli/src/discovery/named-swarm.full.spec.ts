@@ -168,14 +168,14 @@ describe.each(NAMINGS)('swarm selection by %s', (_, namingOf) => {
 
 describe('the CLI with CONCORDAT_URL set to a remote cluster', () => {
   it.each([
-    'override level enhanced',
-    'override release --node-id node-0',
-    'log export log.json',
-    'log tail',
+    'guard override level enhanced',
+    'guard override release --node-id node-0',
+    'audit log export log.json',
+    'audit log tail',
     'down',
-    'replace-node --node-id node-0',
-    'add-node --detach',
-    'req subject',
+    'member replace-node --node-id node-0',
+    'member add-node --detach',
+    'lab req subject',
   ])(
     'exits with a usage error instead of falling back to a cluster on the local machine (command: `%s`)',
     async (line) => {
@@ -207,7 +207,7 @@ describe("the CLI's discovery of servers that `concordat up` did not start", () 
     const id = identityIn(local.genesis)?.id;
     const proxy = await FakeServer.listen({ 'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }) });
     const found = await partsFound({ CONCORDAT_URL: proxy.url }).finally(() => proxy.close());
-    expect([found.get('override isolate: genesis'), found.get('override isolate: orchestrator')]).toEqual([
+    expect([found.get('guard override isolate: genesis'), found.get('guard override isolate: orchestrator')]).toEqual([
       local.genesis,
       undefined,
     ]);

@@ -10,7 +10,9 @@ const folder = temporaryFolder();
 afterAll(folder.remove);
 
 it("the CLI finds the authorization files that `concordat setup provision` wrote for all monitoring services, given only the operator's genesis path", async () => {
-  expect(await run(['provision', '--out', folder.path, '--protocol-version', '2'])).toMatchObject({ exitCode: 0 });
+  expect(await run(['setup', 'provision', '--out', folder.path, '--protocol-version', '2'])).toMatchObject({
+    exitCode: 0,
+  });
   const surroundings = new CapturedSurroundings({});
   const session = new Session(new Output(surroundings, false));
   const found = await findAppointments(join(folder.path, 'operator', 'genesis.json'), session);

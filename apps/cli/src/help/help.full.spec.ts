@@ -4,7 +4,7 @@ import { loadAllCommands } from '../commands/command-table';
 import { run } from '../testing/captured';
 import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups } from './command-help';
-import { fullNameOf } from '../commands/old-names';
+import { fullNameOf } from '../commands/command-names';
 import { inertProgram, parsed, visibleBelow } from '../testing/inert-program';
 
 /** The visible commands, by their full names. */

@@ -2,15 +2,14 @@ import { EXIT } from '@concordat/tooling';
 import { Help, type Command, type HelpConfiguration, type Option } from 'commander';
 import { COMMAND_GROUPS } from './command-groups';
 import { OTHER, UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
-import { fullNameOf, OLD_NAMES } from '../commands/old-names';
 import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './shared-options';
 import { takesContext } from '../discovery/context-option';
 
-/** The exit codes that all commands share, each with its meaning. */
 /** The rule for all arguments that name a file. */
 export const FILE_ARGUMENTS =
   'A file named `-` is standard input or output, except for private keys.\nIf a file goes to standard output, the report goes to standard error.';
 
+/** The exit codes that all commands share, each with its meaning. */
 const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
   [EXIT.done, 'success'],
   [EXIT.no, 'the operation failed or was rejected, or the verified file is invalid'],
@@ -68,27 +67,15 @@ export function addHelp(program: Command): void {
   );
 }
 
-/** Returns the help of the command with this full name. */
-function helpAt([word = '', ...below]: readonly string[], groups: CommandGroups = {}): CommandHelp | undefined {
-  const help = Object.values(groups).find((group) => word in group)?.[word];
-  return below.length === 0 ? help : helpAt(below, help?.subcommands);
-}
-
 function addGroups(parent: Command, groups: CommandGroups): void {
   const order = Object.values(groups).flatMap((group) => Object.keys(group));
   // Commander lists groups and commands in the order of this array, and has no option for a custom order.
   (parent.commands as Command[]).sort((a, b) => order.indexOf(a.name()) - order.indexOf(b.name()));
   for (const command of parent.commands) {
-    const currentName = OLD_NAMES.get(fullNameOf(command));
-    const help =
-      currentName === undefined ? helpAt([command.name()], groups) : helpAt(currentName.split(' '), COMMAND_GROUPS);
+    const [heading, group] = Object.entries(groups).find(([, each]) => command.name() in each) ?? [];
+    const help = group?.[command.name()];
     if (help === undefined) continue;
-    for (const [heading, group] of Object.entries(groups))
-      if (command.name() in group) command.helpGroup(`${heading}:`);
-    if (currentName !== undefined)
-      command.addHelpText('after', `\nThis is an old name of \`concordat ${currentName}\`.`);
-    if (currentName === 'client grant')
-      command.addHelpText('after', 'Under this name, a party also issues a token and an nkey by default.');
+    command.helpGroup(`${heading}:`);
     if (command.description() === '') command.description(`${help.summary}.`);
     command.summary(help.summary).addHelpText('after', examplesSection(help));
     if (help.subcommands !== undefined) addGroups(command, help.subcommands);

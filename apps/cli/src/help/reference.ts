@@ -6,12 +6,9 @@ import { Session } from '../session';
 import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups, type CommandHelp } from './command-help';
 import { examplesScript, examplesSection, FILE_ARGUMENTS } from './help';
-import { oldSpellingsOf } from '../arguments/renamed-option';
 import { CONNECTION_OPTIONS, connectionFlagsOf, isConnectionOption } from './shared-options';
-import { commandAt, fullNameOf, OLD_NAMES } from '../commands/old-names';
+import { commandAt } from '../commands/command-names';
 
-/** The table of old options names the commands of an option, unless there are more than this. */
-const NAMED_USES_MAX = 8;
 const REQUIRED = '**required**: ';
 
 interface Entry {
@@ -120,26 +117,6 @@ function section(entry: Entry, firstUse: ReadonlyMap<string, string>): string[] 
   ];
 }
 
-/** Returns the section on the names and spellings that no help lists. */
-function oldNameBlocks(entries: readonly Entry[]): string[] {
-  const uses = entries.flatMap(({ command }) =>
-    oldSpellingsOf(command).map(([was, now]) => ({ was, now, name: `\`${fullNameOf(command)}\`` })),
-  );
-  const spellings = [...new Map(uses.map(({ was, now }) => [was, now]))].map(([was, now]): Row => {
-    const names = uses.filter((use) => use.was === was).map(({ name }) => name);
-    return [`\`${was}\`${names.length > NAMED_USES_MAX ? '' : ` of ${names.join(', ')}`}`, `\`${now}\``];
-  });
-  return [
-    '## Old names',
-    'These names and spellings keep working as before, without a warning. Releases up to 0.4.0 do not know the current ones. Unlike `client grant`, `party grant` also issues a token and an nkey by default.',
-    ...table(
-      ['Old command', 'Current command'],
-      [...OLD_NAMES].toSorted().map(([was, now]) => [`\`${was}\``, `[\`${now}\`](${anchorOf(`concordat ${now}`)})`]),
-    ),
-    ...table(['Old option', 'Current option'], spellings.toSorted()),
-  ];
-}
-
 /** Returns the Markdown of `docs/commands.md`. The text depends only on the command definitions. */
 export async function commandReference(): Promise<string> {
   const surroundings: Surroundings = { env: {}, interactive: false, out: () => undefined, err: () => undefined };
@@ -177,7 +154,6 @@ export async function commandReference(): Promise<string> {
       `## ${heading}`,
       ...entries.flatMap(withDescendants).flatMap((entry) => section(entry, firstUse)),
     ]),
-    ...oldNameBlocks(all),
   ];
   return `${blocks.join('\n\n')}\n`;
 }

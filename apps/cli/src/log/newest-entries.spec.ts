@@ -51,7 +51,7 @@ describe('`concordat audit log tail` (shows the newest audit log entries)', () =
   });
   afterAll(() => server.close());
 
-  const tail = (...args: string[]): Promise<Captured> => run(['log', 'tail', '--server', server.url, ...args]);
+  const tail = (...args: string[]): Promise<Captured> => run(['audit', 'log', 'tail', '--server', server.url, ...args]);
   const indexesIn = ({ out }: Captured): number[] =>
     (JSON.parse(out) as { entries: { index: number }[] }).entries.map(({ index }) => index);
 

@@ -42,10 +42,20 @@ async function disaster(operatorThreshold: number) {
   const old = ['--genesis', fileWith(genesisText(swarm.genesis))];
   const snapshot = writeSnapshot(fresh(), swarm.snapshot(4));
   const found = (...more: string[]): Promise<Captured> =>
-    run(overriding(['genesis', '--nodes', '1', '--keys', fresh(), '--from-snapshot', snapshot], more));
+    run(overriding(['setup', 'genesis', '--nodes', '1', '--keys', fresh(), '--from-snapshot', snapshot], more));
   const successor = fileWith((await found()).out);
   const out = fresh();
-  const signing = ['sign-succession', ...old, '--snapshot', snapshot, '--successor', successor, '--out', out];
+  const signing = [
+    'operator',
+    'sign-succession',
+    ...old,
+    '--snapshot',
+    snapshot,
+    '--successor',
+    successor,
+    '--out',
+    out,
+  ];
   return {
     ...{ swarm, old, snapshot, found, out, next: readGenesisFile(successor) },
     sign: (key: number, ...more: string[]) => run(overriding([...signing, '--operator-key', keyFiles[key]!], more)),
@@ -177,7 +187,8 @@ describe('creating a swarm from a snapshot', () => {
   it('`setup provision` warns that the new cluster may repeat actions that the old cluster executed after the snapshot was taken', async () => {
     const { swarm, snapshot } = await disaster(1);
     const out = fresh();
-    const provision = (file: string) => run(['provision', '--out', out, '--nodes', '1', '--from-snapshot', file]);
+    const provision = (file: string) =>
+      run(['setup', 'provision', '--out', out, '--nodes', '1', '--from-snapshot', file]);
     expect(await provision(snapshot)).toMatchObject({ exitCode: 0, err: text('after the snapshot can repeat') });
     expect(await provision(snapshot)).toMatchObject({ exitCode: 0, out: text('already exist') });
     expect(await provision(writeSnapshot(fresh(), swarm.put(1).snapshot()))).toMatchObject({
@@ -190,11 +201,11 @@ describe('creating a swarm from a snapshot', () => {
 it('a snapshot file is verified and exported offline, against the trusted genesis', async () => {
   const { old, snapshot } = await disaster(1);
   const other = await disaster(1);
-  for (const command of [['verify'], ['snapshot', 'verify'], ['state', 'export', '--snapshot']]) {
+  for (const command of [['verify'], ['operator', 'snapshot', 'verify'], ['state', 'export', '--snapshot']]) {
     expect(await run([...command, snapshot, ...old])).toMatchObject({ exitCode: 0, out: text('key') });
     expect(await run([...command, other.snapshot, ...old])).toMatchObject({ exitCode: 1 });
   }
-  expect(await run(['snapshot', 'save', keyFiles[0]!, ...old])).toMatchObject({
+  expect(await run(['operator', 'snapshot', 'save', keyFiles[0]!, ...old])).toMatchObject({
     exitCode: 2,
     err: text('not a snapshot'),
   });
@@ -214,7 +225,16 @@ it('`operator snapshot save` does not overwrite a newer snapshot or a snapshot o
   const swarm = new RecordedSwarm().put(2);
   const member = await memberOf(swarm, 2);
   const save = (file: string): Promise<Captured> =>
-    run(['snapshot', 'save', file, '--server', member.url, '--genesis', fileWith(genesisText(swarm.genesis))]);
+    run([
+      'operator',
+      'snapshot',
+      'save',
+      file,
+      '--server',
+      member.url,
+      '--genesis',
+      fileWith(genesisText(swarm.genesis)),
+    ]);
   try {
     for (const file of [writeSnapshot(fresh(), swarm.snapshot()), fileWith('concordat.snapshot.v1\ndamaged')])
       expect(await save(file)).toMatchObject({ exitCode: 0 });

@@ -53,7 +53,7 @@ it.each<[string, Partial<PolicyTerms>, ...string[]]>([
 
 it('the warning about one origin appears only in a swarm of parties', async () => {
   const genesis = join(folder.path, 'genesis.json');
-  await run(['genesis', '--nodes', '2', '--keys', join(folder.path, 'keys'), '--out', genesis]);
+  await run(['setup', 'genesis', '--nodes', '2', '--keys', join(folder.path, 'keys'), '--out', genesis]);
   const swarm = { clients: { parties: ['node-0', 'node-1'] } };
   const after = { ...policy, ...of('ann', 'abe') };
   const warnings = (): string[] => keyWarnings(swarm, { before: after, after }, RECORDS, { genesis });

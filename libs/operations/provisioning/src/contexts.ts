@@ -12,7 +12,7 @@ interface ContextOptions {
   readonly clients: readonly string[];
   /** Host names of the broker's servers. */
   readonly natsServer: readonly string[];
-  readonly natsUrl?: string;
+  readonly nats?: string;
   readonly natsPublicCa?: boolean;
   readonly names: ServiceNames;
   readonly plainHttp?: boolean;
@@ -39,7 +39,7 @@ export function memberUrlsIn(out: string, members: readonly string[]): Record<st
 export function writeContexts(files: Files, out: string, genesis: Genesis, options: ContextOptions): void {
   const { members, clients, names } = options;
   const servers = options.natsServer.map((server) => names.ofService(server)[0]);
-  const needsNatsCa = options.natsPublicCa !== true && options.natsUrl?.startsWith('nats:') !== true;
+  const needsNatsCa = options.natsPublicCa !== true && options.nats?.startsWith('nats:') !== true;
   for (const identity of ['operator', ...clients]) {
     const own = (name: string): string => join(out, identity, name);
     const text = contextText(own(CONTEXT_FILE), {
@@ -53,7 +53,7 @@ export function writeContexts(files: Files, out: string, genesis: Genesis, optio
       operatorKey: identity === 'operator' ? own(OPERATOR_KEY) : undefined,
       // A password in the URL is not that of each client.
       nats:
-        options.natsUrl?.replace(/\/\/[^,]*@/g, '//') ??
+        options.nats?.replace(/\/\/[^,]*@/g, '//') ??
         servers.map((host) => `tls://${host.includes(':') ? `[${host}]` : host}:4222`).join(),
       nkey: own('nats.nk'),
       natsCa: needsNatsCa ? own('ca.pem') : undefined,

@@ -29,7 +29,7 @@ export interface ProvisionOptions extends Founding {
   /** The Helm chart's Service for all members, as NAME.NAMESPACE. Each process then has the address of its own Service. */
   readonly kubernetes?: string;
   /** The broker's URLs for the contexts, if they are not those of `natsServer`. */
-  readonly natsUrl?: string;
+  readonly nats?: string;
   /** True if the broker's certificate is from an authority that clients already trust. */
   readonly natsPublicCa?: boolean;
   /** True if the operator and the clients get API tokens even for the Helm chart, which generates its own. */
@@ -95,7 +95,7 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       );
   }
   const system = nkeyIn(files, join(out, 'operator', 'nats-system.nk'));
-  const isInKubernetes = names.isOfChart && options.natsUrl === undefined;
+  const isInKubernetes = names.isOfChart && options.nats === undefined;
   const broker = { genesis, identities, system, servers, store, jetstreamDomain, isInKubernetes };
   let warning: string | undefined;
   for (const server of servers) {

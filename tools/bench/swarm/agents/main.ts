@@ -96,7 +96,10 @@ async function measureLoad({ engine, count, transport, calls, hasGuards, etcd }:
   try {
     const groups = [];
     for (const guards of hasGuards ? [false, true] : [false]) {
-      const swarm = await BuildSwarm.start({ name: 'main', root: ROOT }, engine, { guards, env: countingEnv(folder) });
+      const swarm = await BuildSwarm.start({ name: 'main', root: ROOT, engineFlag: '--engine' }, engine, {
+        guards,
+        env: countingEnv(folder),
+      });
       swarms.push(swarm);
       await swarm.run(() => allowTickets(swarm));
       groups.push({ swarm, clients: await swarm.run(() => connectAgents(swarm, count, transport)) });

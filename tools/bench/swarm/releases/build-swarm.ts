@@ -75,7 +75,7 @@ export class BuildSwarm {
     const env = { HOME: home, PATH: process.env['PATH'], LOG_LEVEL: 'warn', ...more };
     const how = { command: process.execPath, args: [join(build.root, 'dist/apps/cli/main.cjs')], cwd: home, env };
     try {
-      const args = [...(guards ? [] : ['--no-guards']), '--no-restart', '--protocol', engine];
+      const args = [...(guards ? [] : ['--no-guards']), '--no-restart', build.engineFlag, engine];
       const up = await LocalUp.launch(how, join(home, 'swarm'), args);
       const nodes = guards
         ? (await processesOf(up)).filter(({ name }) => !/^(cli|nats-server)/.test(name))

@@ -10,8 +10,8 @@ import { runTurn, type Turn } from './turn';
 
 /** Two swarms run this checkout. The ratio between them shows how much of any other ratio can be noise. */
 const OWN_BUILDS: readonly Build[] = [
-  { name: 'main', root: ROOT },
-  { name: 'main again', root: ROOT },
+  { name: 'main', root: ROOT, engineFlag: '--engine' },
+  { name: 'main again', root: ROOT, engineFlag: '--engine' },
 ];
 /** V8 needs seconds to optimize a scenario's code. The turns stay short, so that no suspended connection times out. */
 const WARM_UP = { rounds: 3, turnMs: 2_000 };

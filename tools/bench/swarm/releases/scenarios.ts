@@ -43,7 +43,7 @@ const ticket: Scenario = async (swarm) => {
   return calling(requestUntilGranted)(swarm);
 };
 
-/** The scenarios of `concordat bench` use this checkout's load generator for all builds. */
+/** The scenarios of `concordat lab bench` use this checkout's load generator for all builds. */
 const OF_THE_COMMAND = BENCH_SCENARIOS.map((scenario): [string, Scenario] => [
   scenario.name,
   async (swarm) =>

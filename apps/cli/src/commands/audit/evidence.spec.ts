@@ -55,7 +55,7 @@ describe("`concordat audit evidence` (proofs of a member's misbehaviour)", () =>
   }
 
   beforeAll(async () => {
-    const words = ['genesis', '--nodes', '4', '--keys', folder.path, '--out', file('genesis.json')];
+    const words = ['setup', 'genesis', '--nodes', '4', '--keys', folder.path, '--out', file('genesis.json')];
     expect((await run(words)).exitCode).toBe(EXIT.done);
     genesis = readGenesisFile(file('genesis.json'));
     for (const accused of [3, 2]) {
@@ -91,7 +91,7 @@ describe("`concordat audit evidence` (proofs of a member's misbehaviour)", () =>
   });
 
   const ask = (...args: string[]): Promise<Captured> =>
-    run(['evidence', ...args, '--genesis', file('genesis.json'), '--server', server.url]);
+    run(['audit', 'evidence', ...args, '--genesis', file('genesis.json'), '--server', server.url]);
   const idOf = (node: string): string => [...proofs].find(([, each]) => each.node === node)?.[0] ?? '';
 
   it('lists all recorded evidence when the server paginates the list', async () => {
@@ -105,7 +105,7 @@ describe("`concordat audit evidence` (proofs of a member's misbehaviour)", () =>
     expect([said.exitCode, said.err]).toEqual([EXIT.done, '']);
     expect(said.out).toMatch(/^node +node-3$/m);
     expect(new Uint8Array(readFileSync(file('proof')))).toEqual(proofs.get(idOf('node-3'))?.proof);
-    const offline = ['evidence', '--file', file('proof'), '--genesis', file('genesis.json'), '--json'];
+    const offline = ['audit', 'evidence', '--file', file('proof'), '--genesis', file('genesis.json'), '--json'];
     const again = await run([...offline, '--epochs', file('epochs.json')]);
     expect([again.exitCode, JSON.parse(again.out)]).toMatchObject([
       EXIT.done,

@@ -25,7 +25,7 @@ let logger: FakeLogger;
 let server: FakeServer;
 const file = (name = 'log.json'): string => join(folder, name);
 const log = (...args: string[]): Promise<Captured> =>
-  run(['log', ...args, '--server', server.url, '--genesis', file('genesis.json')]);
+  run(['audit', 'log', ...args, '--server', server.url, '--genesis', file('genesis.json')]);
 const DONE = { exitCode: 0, err: '' };
 
 beforeEach(async () => {
@@ -243,7 +243,17 @@ it.each([0, 2, 3_000])('`concordat audit log tail --archive` downloads only the 
   logger.append(4_000).prune(4_000);
   logger.pageLength = 256;
   logger.isArchived = (index) => index < count;
-  const { out } = await run(['log', 'tail', '--archive', '--all', '--limit=3', '--json', '--server', server.url]);
+  const { out } = await run([
+    'audit',
+    'log',
+    'tail',
+    '--archive',
+    '--all',
+    '--limit=3',
+    '--json',
+    '--server',
+    server.url,
+  ]);
   const newest = logger.texts.slice(0, count).slice(-3);
   expect(JSON.parse(out)).toEqual({ entries: newest.map((text) => JSON.parse(text) as unknown) });
   expect(logger.archivedSent).toBeLessThan(300);

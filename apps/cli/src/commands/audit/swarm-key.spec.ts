@@ -70,11 +70,11 @@ describe('concordat audit swarm-key (threshold key)', () => {
 
   it('saves the public key only if a quorum of members has signed it', async () => {
     answered = { ...key, claims: key.claims.slice(0, 2) };
-    const refused = await run(['swarm-key', ...trusted, '--server', server.url, '--out', keyFile]);
+    const refused = await run(['audit', 'swarm-key', ...trusted, '--server', server.url, '--out', keyFile]);
     expect([refused.exitCode, existsSync(keyFile)]).toEqual([EXIT.no, false]);
     expect(refused.err).toContain('the signers have a total weight of 2, which is below the quorum of 3');
     answered = key;
-    const { exitCode, out } = await run(['swarm-key', ...trusted, '--server', server.url, '--out', keyFile]);
+    const { exitCode, out } = await run(['audit', 'swarm-key', ...trusted, '--server', server.url, '--out', keyFile]);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('signed by   node-0, node-1, node-2, node-3');
     expect(JSON.parse(readFileSync(keyFile, 'utf8'))).toEqual(key);
@@ -82,7 +82,7 @@ describe('concordat audit swarm-key (threshold key)', () => {
 
   it('exports a threshold-signed decision that verifies offline unless it is modified', async () => {
     writeFileSync(keyFile, JSON.stringify(key));
-    const get = ['get', full.proposal_id, '--compact', '--unverified', '--server', server.url];
+    const get = ['proposal', 'get', full.proposal_id, '--compact', '--unverified', '--server', server.url];
     expect((await run(get)).exitCode).toBe(EXIT.usage);
     expect((await run([...get, '--cert', file])).exitCode).toBe(EXIT.done);
     const verify = () => run(['verify', file, ...trusted, '--swarm-key', keyFile]);
@@ -95,7 +95,7 @@ describe('concordat audit swarm-key (threshold key)', () => {
 
   it('exports a threshold-signed checkpoint that verifies offline', async () => {
     writeFileSync(keyFile, JSON.stringify(key));
-    const asked = await run(['swarm-key', ...trusted, '--server', server.url, '--checkpoint', file]);
+    const asked = await run(['audit', 'swarm-key', ...trusted, '--server', server.url, '--checkpoint', file]);
     expect(asked.exitCode).toBe(EXIT.done);
     const { exitCode, out } = await run(['verify', file, ...trusted, '--swarm-key', keyFile]);
     expect(exitCode).toBe(EXIT.done);

@@ -3,7 +3,6 @@ import { isBase64Url, OPERATORS_MAX, type OperatorsChange } from '@concordat/pro
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
-import { RenamedOption } from '../../arguments/renamed-option';
 import { approvalOptions, printApplied, type ApprovalOptions } from '../../changes/approve-change';
 import { approveKeepingGuards } from '../../guards/keep-guards';
 import { type Session } from '../../session';
@@ -12,7 +11,7 @@ import { stateOptions, type StateOptions, withRead } from '../../state/connectio
 /** The options of all `operator` commands. Each command uses only some of them. */
 interface OperatorOptions extends ApprovalOptions {
   readonly publicKey: string;
-  readonly threshold?: number;
+  readonly operatorThreshold?: number;
 }
 
 /** The names of the operators to remove and to add, and the new threshold. */
@@ -24,10 +23,9 @@ interface Wanted {
 
 const thresholdValue = integer(1, OPERATORS_MAX);
 const thresholdOption = (): Option =>
-  new RenamedOption(
+  new Option(
     '--operator-threshold <m>',
     'number of operators that must approve later changes (default: unchanged)',
-    { was: '--threshold <m>' },
   ).argParser(thresholdValue);
 
 const appointmentOption = (): Option =>
@@ -100,7 +98,7 @@ async function keyOf({ changes }: StateClient, name: string, timeoutMs: number):
 }
 
 async function change(wanted: Wanted, options: OperatorOptions, session: Session): Promise<ExitCode> {
-  const { remove, add, threshold = options.threshold } = wanted;
+  const { remove, add, threshold = options.operatorThreshold } = wanted;
   const build = async (swarm: StateClient): Promise<OperatorsChange> => ({
     kind: 'operators',
     ...(remove === undefined ? {} : { remove: [await keyOf(swarm, remove, options.timeoutMs)] }),

@@ -8,9 +8,9 @@ import {
 import { notJsonMessage } from '@concordat/protocol';
 import { EXIT, readText, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { orDuration, duration } from '../../arguments/duration';
+import { duration } from '../../arguments/duration';
 import { integer, repeated } from '../../arguments/options';
-import { RenamedOption } from '../../arguments/renamed-option';
+import { TimeOption } from '../../arguments/time-option';
 import { ClientArguments, isFullName } from '../../clients/client-arguments';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
@@ -70,10 +70,10 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
       'file of voters: one party/name or public key per line, or a JSON list with optional names, weights and tags',
     )
     .addOption(
-      new RenamedOption(
+      new TimeOption(
         '--duration <time>',
         'time until the ballot closes; it closes earlier if all voters have voted',
-        { was: '--duration-ms <ms>', parse: orDuration(1, integer(1_000, BALLOT_DURATION_MAX_MS)) },
+        'durationMs',
       )
         .argParser(duration(1_000, BALLOT_DURATION_MAX_MS))
         .default(3_600_000, '1h'),

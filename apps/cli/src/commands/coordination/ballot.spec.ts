@@ -211,7 +211,7 @@ describe('`concordat ballot` (polls among clients)', () => {
   });
 
   it("`tally` reports the ballot's status on timeout", async () => {
-    const { exitCode, err } = await ask('tally', id, '--timeout-ms', '0', ...trusted);
+    const { exitCode, err } = await ask('tally', id, '--timeout', '0s', ...trusted);
     expect([exitCode, err]).toEqual([EXIT.no, expect.stringContaining('still has the status "open"') as string]);
   });
 });

@@ -18,7 +18,7 @@ import { checkRecord, refusedBallot } from '../../ballots/check-record';
 import { waitForBallot } from '../../ballots/wait-for-ballot';
 import { exitCodeFor, type VerificationData, verifyFetchingMissing } from '../../verification/verification';
 import { maxEpochAgeOption, proposalIdText } from '../../arguments/options';
-import { timeoutOption } from '../../arguments/renamed-option';
+import { timeoutOption } from '../../arguments/time-option';
 import { apiOf } from '../../member-api';
 import { writeOutput } from '../../output/output-file';
 import { serverOption, type ServerOptions, type Session } from '../../session';

@@ -22,7 +22,7 @@ describe('`concordat guard appoint` (an operator authorizes a monitoring service
     run(
       overriding(
         [
-          ...['appoint', '--role', 'memory-logger', '--until', '2999-01-01', '--key-file', file('guard.json')],
+          ...['guard', 'appoint', '--role', 'memory-logger', '--until', '2999-01-01', '--key-file', file('guard.json')],
           ...['--genesis', file('swarm/genesis.json'), '--operator-key', file('swarm/operator.json')],
           ...['--out', file('appointment.json')],
         ],

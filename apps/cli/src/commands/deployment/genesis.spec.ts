@@ -23,6 +23,7 @@ describe('concordat setup genesis', () => {
     const keys = join(folder.path, 'keys');
     const out = join(folder.path, 'genesis.json');
     const { exitCode, out: said } = await run([
+      'setup',
       'genesis',
       '--nodes',
       '4',
@@ -46,7 +47,7 @@ describe('concordat setup genesis', () => {
   });
 
   it('builds a genesis from the public keys given with --member', async () => {
-    const { exitCode, out } = await run(['genesis', ...memberArgs(7), '--f', '1']);
+    const { exitCode, out } = await run(['setup', 'genesis', ...memberArgs(7), '--f', '1']);
     expect(exitCode).toBe(EXIT.done);
     const { swarm, table } = parsed(out);
     expect({ swarm, f: table.f, n: table.members.length }).toEqual({ swarm: 'local', f: 1, n: 7 });
@@ -55,10 +56,10 @@ describe('concordat setup genesis', () => {
   it('lists given and generated operator keys, and never overwrites an operator key file', async () => {
     const file = join(folder.path, 'operator.json');
     const other = toBase64Url(signatureSuite('ed25519').generate().publicKey);
-    const { out } = await run(['genesis', ...memberArgs(1), '--operator', other, '--operator-key-out', file]);
+    const { out } = await run(['setup', 'genesis', ...memberArgs(1), '--operator', other, '--operator-key-out', file]);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect(parsed(out).table.operators.map(toBase64Url)).toEqual([other, toBase64Url(readKeyFile(file).publicKey)]);
-    const again = await run(['genesis', ...memberArgs(1), '--operator-key-out', file]);
+    const again = await run(['setup', 'genesis', ...memberArgs(1), '--operator-key-out', file]);
     expect(again.exitCode).toBe(EXIT.usage);
     expect(again.err).toContain('already exists');
   });
@@ -76,7 +77,16 @@ describe('concordat setup genesis', () => {
       '--reputation',
       'm2=0',
     ];
-    const { exitCode, out } = await run(['genesis', ...args, '--f', '0', '--leader-election', 'reputation', ...more]);
+    const { exitCode, out } = await run([
+      'setup',
+      'genesis',
+      ...args,
+      '--f',
+      '0',
+      '--leader-election',
+      'reputation',
+      ...more,
+    ]);
     expect(exitCode).toBe(EXIT.done);
     const { table } = parsed(out);
     expect(table).toMatchObject({ leaderElection: 'reputation', weightedVoting: true });
@@ -85,7 +95,7 @@ describe('concordat setup genesis', () => {
   });
 
   it('uses the newest protocol version unless an older one is requested', async () => {
-    const founded = (...more: string[]) => run(['genesis', ...memberArgs(4), ...more]);
+    const founded = (...more: string[]) => run(['setup', 'genesis', ...memberArgs(4), ...more]);
     expect(parsed((await founded()).out).table.members[0]?.protocol).toBe(PROTOCOL_VERSION);
     expect(parsed((await founded('--protocol-version', '2')).out).table.members[0]?.protocol).toBe(2);
     expect((await founded('--protocol-version', '1')).out).toMatch(/^(?!.*"protocol")\{.*"members"/s);
@@ -93,7 +103,16 @@ describe('concordat setup genesis', () => {
   });
 
   it('derives voting weights from reputations when no weights are given', async () => {
-    const args = ['genesis', ...memberArgs(5), '--weighted-voting', '--reputation', 'm1=0.25', '--reputation', 'm2=0'];
+    const args = [
+      'setup',
+      'genesis',
+      ...memberArgs(5),
+      '--weighted-voting',
+      '--reputation',
+      'm1=0.25',
+      '--reputation',
+      'm2=0',
+    ];
     const { table } = parsed((await run(args)).out);
     expect(table.members.map(({ weight }) => weight)).toEqual(
       weightsByReputation([1_000_000, 250_000, 0, 1_000_000, 1_000_000], 1),
@@ -105,31 +124,32 @@ describe('concordat setup genesis', () => {
 
   it.each([
     ['pbft', []],
-    ['pbft', ['--protocol', 'pbft']],
-    ['hotstuff', ['--protocol', 'hotstuff']],
+    ['pbft', ['--engine', 'pbft']],
+    ['hotstuff', ['--engine', 'hotstuff']],
   ] as const)(
     'records the consensus engine chosen with --engine, or PBFT by default (engine %s, options %j)',
     async (engine, more) => {
-      const { exitCode, out } = await run(['genesis', ...memberArgs(4), ...more]);
+      const { exitCode, out } = await run(['setup', 'genesis', ...memberArgs(4), ...more]);
       expect(exitCode).toBe(EXIT.done);
       expect(parsed(out).table.engine).toBe(engine);
     },
   );
 
   it('--profile edge (for small devices) lowers the batch limits and changes nothing else', async () => {
-    const args = ['genesis', ...memberArgs(4)];
+    const args = ['setup', 'genesis', ...memberArgs(4)];
     const [usual, edge] = [parsed((await run(args)).out), parsed((await run([...args, '--profile', 'edge'])).out)];
     expect(edge.table).toEqual({ ...usual.table, batchRequestsMax: 100, batchBytesMax: 32_768 });
     expect((await run([...args, '--profile', 'fast'])).exitCode).toBe(EXIT.usage);
   });
 
   it('defaults to round-robin leaders and unweighted voting', async () => {
-    const { out } = await run(['genesis', ...memberArgs(4)]);
+    const { out } = await run(['setup', 'genesis', ...memberArgs(4)]);
     expect(parsed(out).table).toMatchObject({ leaderElection: 'round-robin', weightedVoting: false });
   });
 
   it('generates RSA keys with --scheme rsa-pss-2048', async () => {
     const { out } = await run([
+      'setup',
       'genesis',
       '--nodes',
       '1',
@@ -143,7 +163,7 @@ describe('concordat setup genesis', () => {
   });
 
   it('creates a different genesis on each run with the same arguments', async () => {
-    const args = ['genesis', ...memberArgs(4)];
+    const args = ['setup', 'genesis', ...memberArgs(4)];
     const [first, second] = [await run(args), await run(args)];
     expect(parsed(first.out).random).not.toBe(parsed(second.out).random);
   });
@@ -151,7 +171,7 @@ describe('concordat setup genesis', () => {
   it('does not overwrite an existing file', async () => {
     const out = join(folder.path, 'there.json');
     writeFileSync(out, 'precious');
-    const { exitCode, err } = await run(['genesis', ...memberArgs(4), '--out', out]);
+    const { exitCode, err } = await run(['setup', 'genesis', ...memberArgs(4), '--out', out]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('already exists');
     expect(readFileSync(out, 'utf8')).toBe('precious');
@@ -160,9 +180,9 @@ describe('concordat setup genesis', () => {
 
   it('refuses to reuse a key directory in which a member of another cluster has already run', async () => {
     const keys = join(folder.path, 'used');
-    await run(['genesis', '--nodes', '1', '--keys', keys]);
+    await run(['setup', 'genesis', '--nodes', '1', '--keys', keys]);
     writeFileSync(join(keys, 'node-0', 'member.log'), '');
-    const { exitCode, err } = await run(['genesis', '--nodes', '1', '--keys', keys]);
+    const { exitCode, err } = await run(['setup', 'genesis', '--nodes', '1', '--keys', keys]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('contains a member of another swarm');
   });
@@ -214,7 +234,7 @@ describe('concordat setup genesis', () => {
     },
   ];
   it.each(refused)('rejects $name', async ({ args, says }) => {
-    const { exitCode, err } = await run(['genesis', ...args]);
+    const { exitCode, err } = await run(['setup', 'genesis', ...args]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(says);
   });

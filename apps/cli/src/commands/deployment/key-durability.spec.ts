@@ -19,13 +19,13 @@ describe('creating a key file', () => {
   it('succeeds on a file system that cannot sync a directory', async () => {
     const file = join(folder.path, 'unsupported.json');
     failDirectorySyncs('EINVAL');
-    expect((await run(['key', file])).exitCode).toBe(EXIT.done);
+    expect((await run(['setup', 'key', file])).exitCode).toBe(EXIT.done);
     expect(readKeyFile(file).scheme).toBe('ed25519');
   });
 
   it('fails if the disk cannot store the name of the file', async () => {
     failDirectorySyncs('EIO');
-    const { exitCode, err } = await run(['key', join(folder.path, 'lost.json')]);
+    const { exitCode, err } = await run(['setup', 'key', join(folder.path, 'lost.json')]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('cannot be written (EIO)');
   });

@@ -11,7 +11,7 @@ describe('concordat setup nats-config', () => {
   const options: string[] = [];
 
   beforeAll(async () => {
-    await run(['provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']);
+    await run(['setup', 'provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']);
     const known = readFileSync(at('all', 'a', 'nats-server.conf'), 'utf8');
     const nkeyOf = (name: string): string => new RegExp(`# ${name}: .*\\n.*\\n *nkey: (U\\w+)`).exec(known)?.[1] ?? '';
     const guards = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'];
@@ -25,15 +25,15 @@ describe('concordat setup nats-config', () => {
   it.each(['a', 'b'])(
     'regenerates, from public keys alone, the NATS server configuration that `concordat setup provision` wrote (server name: %s)',
     async (server) => {
-      const { exitCode, out } = await run(['nats-config', ...options, '--server', server]);
+      const { exitCode, out } = await run(['setup', 'nats-config', ...options, '--server', server]);
       expect(exitCode).toBe(EXIT.done);
       expect(out).toBe(readFileSync(at('all', server, 'nats-server.conf'), 'utf8'));
     },
   );
 
   it.each([
-    ['provision', () => ['provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']],
-    ['nats-config', () => ['nats-config', ...options, '--out', at('all', 'a', 'nats-server.conf')]],
+    ['provision', () => ['setup', 'provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']],
+    ['nats-config', () => ['setup', 'nats-config', ...options, '--out', at('all', 'a', 'nats-server.conf')]],
   ])('keeps the limit of subscriptions, which a server cannot reload, when %s replaces a file', async (_, args) => {
     const file = at('all', 'a', 'nats-server.conf');
     const generated = readFileSync(file, 'utf8');
@@ -46,20 +46,23 @@ describe('concordat setup nats-config', () => {
   });
 
   it("updates the generated users' permissions, and keeps an administrator's own user", async () => {
-    const { out } = await run(['nats-config', ...options, '--jetstream-domain', 'hub']);
+    const { out } = await run(['setup', 'nats-config', ...options, '--jetstream-domain', 'hub']);
     const own = '      # billing: client\n      { user: billing, permissions: { publish: "billing.>" } }\n';
     const current = out.replace('      # client: client', `${own}$&`);
     const outdated = current.replace(/^.*api\.state\.app.*\n/gm, '');
     expect(outdated).not.toBe(current);
     writeFileSync(at('outdated.conf'), outdated);
-    expect(await run(['nats-config', '--update', at('outdated.conf')])).toMatchObject({ out: current, err: '' });
+    expect(await run(['setup', 'nats-config', '--update', at('outdated.conf')])).toMatchObject({
+      out: current,
+      err: '',
+    });
   });
 
   it('updates a file in place with its mode, and names a permission that it removes', async () => {
     const file = at('edited.conf');
     const current = readFileSync(at('all', 'a', 'nats-server.conf'), 'utf8');
     writeFileSync(file, current.replace('allow: [', '$&"billing.>"'), { mode: 0o644 });
-    expect((await run(['nats-config', '--update', file, '--out', file])).err).toContain('node-0 "billing.>"');
+    expect((await run(['setup', 'nats-config', '--update', file, '--out', file])).err).toContain('node-0 "billing.>"');
     expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([current, 0o644]);
   });
 
@@ -69,7 +72,7 @@ describe('concordat setup nats-config', () => {
   ])('adds a missing advertised address to a server whose route is %s: %j', async (route, expected) => {
     const current = readFileSync(at('all', 'a', 'nats-server.conf'), 'utf8');
     writeFileSync(at('routes.conf'), current.replace(/ advertise: .*/, '').replace('//a:6222', `//${route}`));
-    const { out } = await run(['nats-config', '--update', at('routes.conf')]);
+    const { out } = await run(['setup', 'nats-config', '--update', at('routes.conf')]);
     expect([...out.matchAll(/ advertise: "(.*)"/g)].map(([, address]) => address)).toEqual(expected);
   });
 
@@ -81,13 +84,15 @@ describe('concordat setup nats-config', () => {
     const current = readFileSync(at('all', 'a', 'nats-server.conf'), 'utf8');
     expect(current).toContain('http: "127.0.0.1:8222"');
     writeFileSync(at('monitoring.conf'), current.replace('127.0.0.1:8222', `${before}:8222`));
-    expect((await run(['nats-config', '--update', at('monitoring.conf')], env)).out).toContain(`http: "${after}:8222"`);
+    expect((await run(['setup', 'nats-config', '--update', at('monitoring.conf')], env)).out).toContain(
+      `http: "${after}:8222"`,
+    );
   });
 
   it.each([
-    ['provision', () => ['provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']],
-    ['nats-config', () => ['nats-config', ...options, '--out', at('all', 'a', 'nats-server.conf')]],
-    ['nats-config --update', () => ['nats-config', '--update', at('all', 'a', 'nats-server.conf')]],
+    ['provision', () => ['setup', 'provision', '--out', at('all'), '--nodes', '1', '--nats-server', 'a', 'b']],
+    ['nats-config', () => ['setup', 'nats-config', ...options, '--out', at('all', 'a', 'nats-server.conf')]],
+    ['nats-config --update', () => ['setup', 'nats-config', '--update', at('all', 'a', 'nats-server.conf')]],
   ])('asks for a restart when %s moves the monitoring port, which a server cannot reload', async (_, args) => {
     const file = at('all', 'a', 'nats-server.conf');
     const generated = readFileSync(file, 'utf8');
@@ -99,17 +104,17 @@ describe('concordat setup nats-config', () => {
 
   it('warns if a configuration has no user to update', async () => {
     writeFileSync(at('own.conf'), 'port: 4222\n');
-    const { exitCode, out, err } = await run(['nats-config', '--update', at('own.conf')]);
+    const { exitCode, out, err } = await run(['setup', 'nats-config', '--update', at('own.conf')]);
     expect([exitCode, out]).toEqual([EXIT.done, 'port: 4222\n']);
     expect(err).toContain('no generated user');
   });
 
   it('accepts a NATS nkey generated by `concordat setup key`', async () => {
-    const { out } = await run(['key', at('late.nk'), '--nkey', '--json']);
+    const { out } = await run(['setup', 'key', at('late.nk'), '--nkey', '--json']);
     const { public_key: nkey } = JSON.parse(out) as { readonly public_key: string };
-    const config = await run(['nats-config', ...options, '--member', `late=${nkey}`]);
+    const config = await run(['setup', 'nats-config', ...options, '--member', `late=${nkey}`]);
     expect(config.out).toContain(`# late: member\n      {\n        nkey: ${nkey}`);
-    expect((await run(['key', at('late.nk'), '--nkey'])).err).toContain('never overwritten');
+    expect((await run(['setup', 'key', at('late.nk'), '--nkey'])).err).toContain('never overwritten');
   });
 
   it.each([
@@ -122,7 +127,7 @@ describe('concordat setup nats-config', () => {
     ['a name is given twice', ['--client', `node-0=U${'A'.repeat(55)}`], 'node-0 is given twice'],
     ['--server is not listed in --nats-server', ['--server', 'c'], '--server c is not listed in --nats-server'],
   ])('fails with a usage error when %s', async (_, more, message) => {
-    const { exitCode, err } = await run(['nats-config', ...options, ...more]);
+    const { exitCode, err } = await run(['setup', 'nats-config', ...options, ...more]);
     expect([exitCode, err]).toEqual([EXIT.usage, expect.stringContaining(message)]);
   });
 });

@@ -34,7 +34,7 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
   const provision = (name: string, ...more: string[]) =>
-    run(['provision', '--out', join(temporary.path, name), '--nodes', '1', ...more, '--json']);
+    run(['setup', 'provision', '--out', join(temporary.path, name), '--nodes', '1', ...more, '--json']);
 
   it('issues TLS certificates with which no other service on the same host can impersonate the NATS server', async () => {
     await provision('shared-host', '--nats-server', 'broker', '--host', '10.0.0.7');

@@ -7,7 +7,6 @@ import { type Command } from 'commander';
 import { hostName, integer, names, natsUrl, subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
 import { warnOfThresholdOne } from '../../arguments/operator-form-options';
-import { RenamedOption } from '../../arguments/renamed-option';
 import { foundingOptions } from '../../arguments/founding-options';
 import { warnOfOtherStop } from '../../arguments/snapshot-options';
 
@@ -47,12 +46,10 @@ export function registerProvision(program: Command, session: Session): void {
       '--kubernetes <name.namespace>',
       "the Helm chart's Service for all members; certificates and contexts then name each process's own Service, also in later runs",
     )
-    .addOption(
-      new RenamedOption(
-        '--nats <url>',
-        'URLs of an external broker for the contexts, separated by commas; pass it in every run',
-        { was: '--nats-url <url>' },
-      ).argParser(natsUrl),
+    .option(
+      '--nats <url>',
+      'URLs of an external broker for the contexts, separated by commas; pass it in every run',
+      natsUrl,
     )
     .option('--nats-public-ca', "the external broker's certificate is publicly trusted; pass it in every run")
     .option('--tokens', 'generate API tokens even with --kubernetes, where the Helm chart has its own')

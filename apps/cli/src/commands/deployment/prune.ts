@@ -10,11 +10,10 @@ import {
 import { EXIT, type ExitCode, renderFields, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
-import { RenamedOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
 interface PruneOptions {
-  readonly dataDir: string;
+  readonly data: string;
   readonly keep: number;
   readonly dryRun?: boolean;
 }
@@ -26,11 +25,7 @@ export function registerPrune(program: Command, session: Session): void {
     .description(
       "Delete a stopped member's old decisions and unused pages to free disk space. Works on a full disk, and keeps the member's votes and the shared state.",
     )
-    .addOption(
-      new RenamedOption('--data <dir>', "the member's data directory", {
-        was: '--data-dir <dir>',
-      }).makeOptionMandatory(),
-    )
+    .requiredOption('--data <dir>', "the member's data directory")
     .requiredOption(
       '--keep <n>',
       'minimum number of sequences to keep up to the stable checkpoint',
@@ -40,15 +35,15 @@ export function registerPrune(program: Command, session: Session): void {
     .action(session.action((options: PruneOptions) => run(options, session)));
 }
 
-async function run({ dataDir, keep, dryRun = false }: PruneOptions, session: Session): Promise<ExitCode> {
+async function run({ data, keep, dryRun = false }: PruneOptions, session: Session): Promise<ExitCode> {
   const explain = (error: unknown): never => {
     if (error instanceof FolderInUse) throw usageError(`${error.message}: stop the member first.`);
     if (!(error instanceof StorageCorruption || error instanceof StorageFailure)) throw error;
     const cause = error instanceof StorageCorruption ? `${error.path}: ${error.reason}` : error.message;
-    throw usageError(`cannot prune ${dataDir}: ${cause}. Check that --data is the member's DATA_DIR.`);
+    throw usageError(`cannot prune ${data}: ${cause}. Check that --data is the member's DATA_DIR.`);
   };
-  const pruned = await pruneDecisions(dataDir, { keep, dryRun }).catch(explain);
-  const pageBytes = await prunePages(dataDir, nativeHash, { dryRun }).catch(explain);
+  const pruned = await pruneDecisions(data, { keep, dryRun }).catch(explain);
+  const pageBytes = await prunePages(data, nativeHash, { dryRun }).catch(explain);
   const { files, bytes, oldestSequence, checkpoint } = pruned;
   const value = {
     dry_run: dryRun,

@@ -54,6 +54,7 @@ describe('`concordat setup secrets` (credentials as Kubernetes Secrets)', () => 
   };
   const create = (from: string): Promise<Captured> =>
     run([
+      'setup',
       'secrets',
       'create',
       '--from',
@@ -110,7 +111,16 @@ describe('`concordat setup secrets` (credentials as Kubernetes Secrets)', () => 
   it("`print --omit-offline-keys` keeps the guards' signing keys, and no others", async () => {
     const later = { 'node-0/next-key.json': '', 'node-0/key-2.json': '', 'node-0/new.json': '' };
     make('used', { ...files, ...offline, ...later, 'orchestrator/key.json': '', '.lock/1': '' });
-    const { out } = await run(['secrets', 'print', '--from', path('used'), '--prefix', 's', '--omit-offline-keys']);
+    const { out } = await run([
+      'setup',
+      'secrets',
+      'print',
+      '--from',
+      path('used'),
+      '--prefix',
+      's',
+      '--omit-offline-keys',
+    ]);
     const { items } = JSON.parse(out) as { readonly items: readonly Kept[] };
     expect(items.map(({ metadata, data }) => `${metadata.name}: ${Object.keys(data).join()}`)).toEqual([
       's-client: ca.pem',
@@ -139,19 +149,21 @@ describe('`concordat setup secrets` (credentials as Kubernetes Secrets)', () => 
   });
 
   it('`take` unpacks the Secrets that `print` wrote into files that only their owner can read', async () => {
-    const { out } = await run(['secrets', 'print', '--from', path('ids'), '--prefix', 's']);
+    const { out } = await run(['setup', 'secrets', 'print', '--from', path('ids'), '--prefix', 's']);
     writeFileSync(path('list.json'), out);
-    expect((await run(['secrets', 'take', path('list.json'), '--out', path('back')])).exitCode).toBe(EXIT.done);
+    expect((await run(['setup', 'secrets', 'take', path('list.json'), '--out', path('back')])).exitCode).toBe(
+      EXIT.done,
+    );
     for (const [file, text] of Object.entries(files)) expect(readFileSync(path('back', file), 'utf8')).toBe(text);
     expect(statSync(path('back', 'node-0/key.json')).mode & 0o777).toBe(0o600);
     writeFileSync(path('back', 'node-0/nats.nk'), 'SU1');
-    const again = await run(['secrets', 'take', path('list.json'), '--out', path('back')]);
+    const again = await run(['setup', 'secrets', 'take', path('list.json'), '--out', path('back')]);
     expect(again.err).toContain('nats.nk already exists with different content');
   });
 
   it('`print --only` prints only the named identities', async () => {
     const print = (...only: string[]): Promise<Captured> =>
-      run(['secrets', 'print', '--from', path('ids'), '--prefix', 's', '--only', ...only]);
+      run(['setup', 'secrets', 'print', '--from', path('ids'), '--prefix', 's', '--only', ...only]);
     const { items } = JSON.parse((await print('node-0')).out) as { readonly items: readonly Kept[] };
     expect(items.map(({ metadata }) => metadata.name)).toEqual(['s-node-0']);
     expect((await print('node-0', 'node-9')).err).toContain('contains no identity node-9');
@@ -168,17 +180,17 @@ describe('`concordat setup secrets` (credentials as Kubernetes Secrets)', () => 
     [listOf('node-0', '../key.json'), 'the invalid file name ../key.json'],
   ])('`take`, which unpacks Secrets into files, rejects the malformed or unsafe input %s', async (text, says) => {
     writeFileSync(path('bad.json'), text);
-    const { exitCode, err } = await run(['secrets', 'take', path('bad.json'), '--out', path('nowhere')]);
+    const { exitCode, err } = await run(['setup', 'secrets', 'take', path('bad.json'), '--out', path('nowhere')]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(says);
   });
 
   it('reports an error when run outside Kubernetes, given a directory without credentials, or given an invalid name prefix', async () => {
-    const outside = await run(['secrets', 'create', '--from', path('ids'), '--prefix', 's']);
+    const outside = await run(['setup', 'secrets', 'create', '--from', path('ids'), '--prefix', 's']);
     expect(outside.err).toContain('not running in a Kubernetes pod');
-    const empty = await run(['secrets', 'print', '--from', path('account'), '--prefix', 's']);
+    const empty = await run(['setup', 'secrets', 'print', '--from', path('account'), '--prefix', 's']);
     expect(empty.err).toContain('contains no identities');
-    const named = await run(['secrets', 'print', '--from', path('ids'), '--prefix', 'S!']);
+    const named = await run(['setup', 'secrets', 'print', '--from', path('ids'), '--prefix', 'S!']);
     expect(named.err).toContain('a-z, 0-9 and -');
   });
 });

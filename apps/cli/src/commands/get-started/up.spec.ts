@@ -226,8 +226,8 @@ describe('`concordat up` (runs a local cluster)', () => {
 
   it('rejects a data directory whose swarm uses another consensus engine, and starts no member', async () => {
     const data = join(folder.path, 'engines');
-    openSwarmState({ folder: data, swarm: 'local', form: { protocol: 'hotstuff' } });
-    const { system, said, ended } = up(['--data', data, '--protocol', 'pbft']);
+    openSwarmState({ folder: data, swarm: 'local', form: { engine: 'hotstuff' } });
+    const { system, said, ended } = up(['--data', data, '--engine', 'pbft']);
     expect(await ended).toBe(EXIT.usage);
     expect(said.errText).toBe(
       `concordat: ${data} contains a swarm that uses "hotstuff", but --engine is "pbft": omit the option to start this swarm, or choose another --data or --swarm to create a new one.\n`,
@@ -244,7 +244,7 @@ describe('`concordat up` (runs a local cluster)', () => {
       const state = openSwarmState({
         folder: join(folder.path, `text-${engine}`),
         swarm: 'local',
-        form: { protocol: engine },
+        form: { engine },
         nodes: 1,
       });
       const proof = { view: 0, sequence: 1, decided_value: 1 };

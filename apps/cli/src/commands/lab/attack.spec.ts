@@ -39,17 +39,17 @@ describe('`concordat lab attack` (fault injection into a local cluster)', () => 
     ['an unknown attack', ['bribe', '--data', local], EXIT.usage, 'Allowed choices are flood, equivocate, withhold'],
     ['an attack strength above 1', ['flood', '--strength', '2'], EXIT.usage, 'a number above 0, at most 1'],
   ])('refuses to run when given %s', async (_, args, exitCode, says) => {
-    const ended = await run(['attack', ...args]);
+    const ended = await run(['lab', 'attack', ...args]);
     expect(ended).toMatchObject({ exitCode, out: '' });
     expect(ended.err).toContain(says);
   });
 
   it.each([
-    ['an unknown member', ['--data', local, '--member', 'node-9'], 'there is no member node-9'],
+    ['an unknown member', ['--data', local, '--node-id', 'node-9'], 'there is no member node-9'],
     ['a swarm that tolerates no fault', ['--data', join(folder.path, 'small')], 'tolerates no faulty member'],
   ])('fails with a usage error if the target is %s', async (_, args, says) => {
     const broker = await startTestBroker();
-    const ended = await run(['attack', 'flood', '--nats', broker.url, ...args]);
+    const ended = await run(['lab', 'attack', 'flood', '--nats', broker.url, ...args]);
     await broker.stop();
     expect(ended.exitCode).toBe(EXIT.usage);
     expect(ended.err).toContain(says);
@@ -59,8 +59,8 @@ describe('`concordat lab attack` (fault injection into a local cluster)', () => 
     const broker = await startTestBroker();
     // The command does not count 0.0.0.0 as local. If it connected anyway, it would reach only the test's own broker.
     const elsewhere = `nats://0.0.0.0:${new URL(broker.url).port}`;
-    const flood = await run(['attack', 'flood', '--data', local, '--nats', `${broker.url},${elsewhere}`]);
-    const partition = await run(['attack', 'partition', '--data', local, '--nats', broker.url]);
+    const flood = await run(['lab', 'attack', 'flood', '--data', local, '--nats', `${broker.url},${elsewhere}`]);
+    const partition = await run(['lab', 'attack', 'partition', '--data', local, '--nats', broker.url]);
     await broker.stop();
     for (const ended of [flood, partition]) expect(ended).toMatchObject({ exitCode: EXIT.usage, out: '' });
     expect(flood.err).toContain('the broker is on 0.0.0.0, but attacks are allowed only on 127.0.0.1');

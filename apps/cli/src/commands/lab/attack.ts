@@ -13,7 +13,6 @@ import { selectorOf } from '../../discovery/choose-swarm';
 import { folderOption } from '../../discovery/parts';
 import { orDuration } from '../../arguments/duration';
 import { natsUrl, positive, subjectToken } from '../../arguments/options';
-import { RenamedOption } from '../../arguments/renamed-option';
 import { type Session } from '../../session';
 
 /**
@@ -28,12 +27,10 @@ export function registerAttack(program: Command, session: Session): void {
     )
     .addArgument(new Argument('<kind>', 'kind of attack, described below').choices(Object.keys(ATTACKS)))
     .addOption(folderOption())
-    .addOption(
-      new RenamedOption(
-        '--node-id <id>',
-        'member that misbehaves (default: the last member; collude uses the last f members)',
-        { was: '--member <id>' },
-      ).argParser(subjectToken),
+    .option(
+      '--node-id <id>',
+      'member that misbehaves (default: the last member; collude uses the last f members)',
+      subjectToken,
     )
     .option('--strength <share>', 'intensity of the attack: above 0, at most 1', positive(1), 1)
     .option(

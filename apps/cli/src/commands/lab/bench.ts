@@ -6,7 +6,7 @@ import { orDuration } from '../../arguments/duration';
 import { integer, positive } from '../../arguments/options';
 import { type Session } from '../../session';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
-import { RenamedOption } from '../../arguments/renamed-option';
+import { TimeOption } from '../../arguments/time-option';
 
 /**
  * The default warm-up time. Until V8 has compiled the members' frequently used code, throughput is about half of its
@@ -26,12 +26,12 @@ export function registerBench(program: Command, session: Session): void {
     )
     .option('--runs <n>', 'runs per scenario; medians are reported', integer(1, 100), 5)
     .addOption(
-      new RenamedOption('--duration <time>', 'duration of each run', { was: '--duration-s <s>' })
+      new TimeOption('--duration <time>', 'duration of each run', 'durationS')
         .argParser(orDuration(1_000, positive(3600)))
         .default(5, '5s'),
     )
     .addOption(
-      new RenamedOption('--warm-up <time>', 'warm-up time before the first run', { was: '--warm-up-s <s>' })
+      new TimeOption('--warm-up <time>', 'warm-up time before the first run', 'warmUpS')
         .argParser(orDuration(1_000, positive(600)))
         .default(WARM_UP_S, `${WARM_UP_S}s`),
     )

@@ -28,7 +28,7 @@ describe('`concordat lab req` (sends a raw NATS request)', () => {
     await broker.stop();
   });
 
-  const req = (...args: string[]): ReturnType<typeof run> => run(['req', ...args], { NATS_URL: broker.url });
+  const req = (...args: string[]): ReturnType<typeof run> => run(['lab', 'req', ...args], { NATS_URL: broker.url });
 
   it.each(['{"value":1}', '', 'no JSON at all'])('sends %j unchanged, and prints the reply', async (payload) => {
     expect(await req('echo', payload)).toEqual({ exitCode: EXIT.done, out: `${payload}\n`, err: '' });
@@ -44,7 +44,7 @@ describe('`concordat lab req` (sends a raw NATS request)', () => {
 
   it.each([
     ['the subject has no subscriber', ['void'], EXIT.unreachable, 'NO_RESPONDERS'],
-    ['the request times out', ['silence', '{}', '--timeout-ms', '50'], EXIT.unreachable, 'TIMEOUT'],
+    ['the request times out', ['silence', '{}', '--timeout', '50ms'], EXIT.unreachable, 'TIMEOUT'],
     ['there is no server', ['echo', '{}', '--nats', 'nats://127.0.0.1:1'], EXIT.unreachable, 'UNREACHABLE'],
     ['the subject is invalid', ['a b'], EXIT.usage, 'USAGE'],
     ['the address is invalid', ['echo', '{}', '--nats', 'nats://'], EXIT.usage, 'USAGE'],

@@ -12,7 +12,7 @@ import { CliError, EXIT, messageOf, usageError, type ExitCode } from '@concordat
 import { type Command } from 'commander';
 import { brokerOf } from '../../discovery/broker';
 import { brokerOptions, type BrokerOptions } from '../../arguments/broker-options';
-import { timeoutOption } from '../../arguments/renamed-option';
+import { timeoutOption } from '../../arguments/time-option';
 import { type Session } from '../../session';
 
 interface ReqOptions extends BrokerOptions {

@@ -6,8 +6,8 @@ import { run } from '../../testing/captured';
 describe('concordat lab simulate', () => {
   it('produces the same report for the same seed, apart from timings', async () => {
     const [first, second] = [
-      await run(['simulate', '--seed', '11', '--json']),
-      await run(['simulate', '--seed', '11', '--json']),
+      await run(['lab', 'simulate', '--seed', '11', '--json']),
+      await run(['lab', 'simulate', '--seed', '11', '--json']),
     ];
     expect([first.exitCode, first.err]).toEqual([EXIT.done, '']);
     const timeless = (text: string): object => ({ ...(JSON.parse(text) as SimulateReport), seconds: 0, per_second: 0 });
@@ -16,7 +16,7 @@ describe('concordat lab simulate', () => {
   });
 
   it('runs the number of seeded simulations given by --count, and prints which kinds of fault they injected', async () => {
-    const { exitCode, out } = await run(['simulate', '--seed', '400', '--count', '3', '--jobs', '1']);
+    const { exitCode, out } = await run(['lab', 'simulate', '--seed', '400', '--count', '3', '--jobs', '1']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('3 from seed 400');
     expect(out).toMatch(/canary +the planted defect was detected within \d+ schedules/);
@@ -26,7 +26,7 @@ describe('concordat lab simulate', () => {
 
   it('simulates key-value clients only with --shared-state', async () => {
     const reportWith = async (...flags: string[]): Promise<SimulateReport> =>
-      JSON.parse((await run(['simulate', '--seed', '11', '--json', ...flags])).out) as SimulateReport;
+      JSON.parse((await run(['lab', 'simulate', '--seed', '11', '--json', ...flags])).out) as SimulateReport;
     const report = await reportWith('--shared-state');
     expect(report.violations).toEqual([]);
     expect(report.shared_state?.answered).toBeGreaterThan(0);
@@ -35,25 +35,25 @@ describe('concordat lab simulate', () => {
   });
 
   it('simulates approval tickets with --tickets, and prints which ticket events occurred', async () => {
-    const { exitCode, out } = await run(['simulate', '--seed', '11', '--tickets']);
+    const { exitCode, out } = await run(['lab', 'simulate', '--seed', '11', '--tickets']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ granted +│ 1 /);
   });
 
   it('rejects --tickets together with --messages', async () => {
-    const { exitCode, err } = await run(['simulate', '--tickets', '--messages']);
+    const { exitCode, err } = await run(['lab', 'simulate', '--tickets', '--messages']);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('pass --tickets or --messages, not both.');
   });
 
   it('also simulates reads that bypass consensus ordering with --unordered-reads', async () => {
-    const { exitCode, out } = await run(['simulate', '--seed', '11', '--shared-state', '--unordered-reads']);
+    const { exitCode, out } = await run(['lab', 'simulate', '--seed', '11', '--shared-state', '--unordered-reads']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ accepted +│ [1-9]/);
   });
 
   it('simulates administrative actions with --operators, and prints which of their outcomes occurred', async () => {
-    const { exitCode, out } = await run(['simulate', '--seed', '11', '--operators']);
+    const { exitCode, out } = await run(['lab', 'simulate', '--seed', '11', '--operators']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ applied_put +│ 1 /);
   });
@@ -61,7 +61,7 @@ describe('concordat lab simulate', () => {
   it('picks a random seed when none is given', async () => {
     for (const seed of [3, 11]) {
       const random = jest.spyOn(crypto, 'randomInt').mockImplementationOnce(() => seed);
-      const { out } = await run(['simulate', '--count', '1', '--json']).finally(() => random.mockRestore());
+      const { out } = await run(['lab', 'simulate', '--count', '1', '--json']).finally(() => random.mockRestore());
       expect((JSON.parse(out) as SimulateReport).first_seed).toBe(seed);
     }
   });
@@ -69,7 +69,7 @@ describe('concordat lab simulate', () => {
 
 describe('concordat lab simulate --engine hotstuff', () => {
   it('reports coverage of the phases and attack strategies specific to HotStuff', async () => {
-    const { exitCode, out } = await run(['simulate', '--protocol', 'hotstuff', '--seed', '3', '--json']);
+    const { exitCode, out } = await run(['lab', 'simulate', '--engine', 'hotstuff', '--seed', '3', '--json']);
     const { protocol, coverage, violations } = JSON.parse(out) as SimulateReport;
     expect({ exitCode, protocol, violations }).toEqual({ exitCode: EXIT.done, protocol: 'hotstuff', violations: [] });
     expect(Object.keys(coverage)).toEqual(expect.arrayContaining(['force-locker', 'loss']));
@@ -78,24 +78,24 @@ describe('concordat lab simulate --engine hotstuff', () => {
   });
 
   it('rejects an unknown consensus engine', async () => {
-    const { exitCode, err } = await run(['simulate', '--protocol', 'raft']);
+    const { exitCode, err } = await run(['lab', 'simulate', '--engine', 'raft']);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('pbft, hotstuff');
   });
 });
 
 describe('concordat lab simulate --messages', () => {
-  const SIZES = ['--members', '4', '7', '10'];
+  const SIZES = ['--nodes', '4', '7', '10'];
 
   it('reports quadratic message growth for PBFT and linear growth for HotStuff', async () => {
-    const { exitCode, out } = await run(['simulate', '--messages', ...SIZES]);
+    const { exitCode, out } = await run(['lab', 'simulate', '--messages', ...SIZES]);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/pbft messages +-?[\d.]+ [-+] [\d.]+ n \+ 1\.\d+ n\^2, R\^2 = (1|0\.9999)/);
     expect(out).toMatch(/hotstuff messages +-?[\d.]+ \+ [34]\.\d+ n, R\^2 = (1|0\.99)/);
   });
 
   it('prints the costs per engine and swarm size as JSON with --json', async () => {
-    const { out } = await run(['simulate', '--messages', ...SIZES, '--json']);
+    const { out } = await run(['lab', 'simulate', '--messages', ...SIZES, '--json']);
     const { costs, fits, decisions } = JSON.parse(out) as MessagesReport;
     expect(costs.map(({ protocol, members }) => [protocol, members])).toEqual(
       ['pbft', 'hotstuff'].flatMap((protocol) => [4, 7, 10].map((members) => [protocol, members])),
@@ -108,8 +108,8 @@ describe('concordat lab simulate --messages', () => {
   });
 
   it('fits no growth curve to the message counts if only two cluster sizes are simulated', async () => {
-    const { out } = await run(['simulate', '--messages', '--members', '4', '7', '--json']);
+    const { out } = await run(['lab', 'simulate', '--messages', '--nodes', '4', '7', '--json']);
     expect((JSON.parse(out) as MessagesReport).fits).toEqual({ pbft: null, hotstuff: null });
-    expect((await run(['simulate', '--members', '4'])).exitCode).toBe(EXIT.usage);
+    expect((await run(['lab', 'simulate', '--nodes', '4'])).exitCode).toBe(EXIT.usage);
   });
 });

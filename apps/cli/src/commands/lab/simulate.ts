@@ -5,20 +5,20 @@ import { type EngineName } from '@concordat/protocol';
 import { MESSAGE_SIZES, withWriter, WORKLOADS, workloadsOf, type Clients } from '@concordat/simulator';
 import { EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
-import { integer, positive } from '../../arguments/options';
-import { RenamedOption } from '../../arguments/renamed-option';
+import { integer } from '../../arguments/options';
+import { TimeOption } from '../../arguments/time-option';
 import { duration } from '../../arguments/duration';
 import { engineOption } from '../../arguments/swarm-form-options';
 import { type Session } from '../../session';
 
 interface SimulateOptions extends Clients {
-  readonly protocol: EngineName;
+  readonly engine: EngineName;
   readonly seed?: number;
   readonly count?: number;
   readonly minutes?: number;
   readonly jobs: number;
   readonly messages?: true;
-  readonly members?: readonly number[];
+  readonly nodes?: readonly number[];
 }
 
 const COUNT_DEFAULT = 1000;
@@ -51,10 +51,10 @@ export function registerSimulate(program: Command, session: Session): void {
       integer(1, COUNT_MAX),
     )
     .addOption(
-      new RenamedOption(
+      new TimeOption(
         '--duration <time>',
         'run for this time, such as 10m, or until the first violation, instead of --count',
-        { was: '--minutes <m>', parse: positive(1440) },
+        'minutes',
       ).argParser(duration(1, 86_400_000, 60_000)),
     )
     .addOption(
@@ -68,11 +68,7 @@ export function registerSimulate(program: Command, session: Session): void {
       '--messages',
       'instead of simulating faults, count the messages per decision for each engine and swarm size',
     )
-    .addOption(
-      new RenamedOption('--nodes <n...>', `swarm sizes for --messages (default: ${MESSAGE_SIZES.join(' ')})`, {
-        was: '--members <n...>',
-      }).argParser(sizes),
-    )
+    .option('--nodes <n...>', `swarm sizes for --messages (default: ${MESSAGE_SIZES.join(' ')})`, sizes)
     .action(session.action((options: SimulateOptions) => simulate(options, session)));
 }
 
@@ -84,9 +80,9 @@ async function simulate(options: SimulateOptions, session: Session): Promise<Exi
     throw usageError(`pass ${workloads[0].flag} or --messages, not both.`);
   if (options.passkeys === true && workloads.length > 1)
     throw usageError('--passkeys cannot be combined with another workload: run it alone.');
-  if (options.messages === true) return measure(options.members ?? MESSAGE_SIZES, session);
-  if (options.members !== undefined) throw usageError('--nodes requires --messages.');
-  const engine = options.protocol;
+  if (options.messages === true) return measure(options.nodes ?? MESSAGE_SIZES, session);
+  if (options.nodes !== undefined) throw usageError('--nodes requires --messages.');
+  const { engine } = options;
   const clients: Clients = withWriter(Object.fromEntries(workloads.map(({ option }) => [option, true])));
   const firstSeed = options.seed ?? randomInt(FRESH_MAX);
   const count =

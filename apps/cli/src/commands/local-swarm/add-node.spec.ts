@@ -26,7 +26,7 @@ describe('concordat member add-node --detach', () => {
   });
 
   it('adds a member with the requested or the next free id, and reports an id that is taken', async () => {
-    const add = (...args: string[]) => run(['add-node', '--detach', '--data', folder.path, ...args]);
+    const add = (...args: string[]) => run(['member', 'add-node', '--detach', '--data', folder.path, ...args]);
     expect(await add()).toMatchObject({
       exitCode: 0,
       out: expect.stringContaining('node-4 is a voting member from epoch 1') as string,

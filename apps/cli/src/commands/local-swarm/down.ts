@@ -6,7 +6,7 @@ import { acceptContext, contextChooser } from '../../discovery/context-option';
 import { findSwarm, notLocal } from '../../discovery/find-swarm';
 import { type KnownSwarm, knownSwarms, swarmIn } from '../../discovery/known-swarms';
 import { swarmOption } from '../../discovery/swarm-option';
-import { timeoutOption } from '../../arguments/renamed-option';
+import { timeoutOption } from '../../arguments/time-option';
 import { type Session } from '../../session';
 
 interface DownOptions {

@@ -11,7 +11,7 @@ import {
 import { InvalidArgumentError, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { integer, repeated } from '../../arguments/options';
-import { timeoutOption } from '../../arguments/renamed-option';
+import { timeoutOption } from '../../arguments/time-option';
 import { approveChange, expiryOption, forceOption, printApplied, warnOfQuorum } from '../../changes/approve-change';
 import { apiOf, memberApisOf } from '../../member-api';
 import { offlineOption, operatorKeyOption } from '../../state/connection';

@@ -61,7 +61,18 @@ describe("the CLI's membership commands", () => {
 
   beforeAll(async () => {
     const made = await run([
-      ...['genesis', '--protocol-version', '1', '--nodes', '4', '--keys', folder.path, '--out', file('genesis.json')],
+      ...[
+        'setup',
+        'genesis',
+        '--protocol-version',
+        '1',
+        '--nodes',
+        '4',
+        '--keys',
+        folder.path,
+        '--out',
+        file('genesis.json'),
+      ],
       ...['--operator-key-out', file('operator.json')],
     ]);
     if (made.exitCode !== EXIT.done) throw new Error(made.err);
@@ -104,7 +115,7 @@ describe("the CLI's membership commands", () => {
       'GET /api/v1/health': () => ({ body: { status: 'healthy', node_id: 'node-2', protocol: known } }),
     });
     for (const name of ['new.json', 'next.json', 'stranger.json'])
-      expect((await run(['key', file(name)])).exitCode).toBe(EXIT.done);
+      expect((await run(['setup', 'key', file(name)])).exitCode).toBe(EXIT.done);
     writeFileSync(file('proof'), Uint8Array.of(9, 255, 0));
   });
   beforeEach(() => {
@@ -118,12 +129,12 @@ describe("the CLI's membership commands", () => {
 
   const ask = (...args: string[]): Promise<Captured> =>
     run([...args, '--genesis', file('genesis.json'), '--server', server.url]);
-  const what = (...args: string[]): Promise<Captured> => ask('what-if', ...args);
+  const what = (...args: string[]): Promise<Captured> => ask('member', 'what-if', ...args);
   const key = (node: string): string => join(folder.path, node, 'key.json');
 
   it("`join` adds a member and `rotate` replaces a member's key, both signed with the default operator key", async () => {
     const more = ['--capability', 'planning', '--capability', 'vision', '--initial-reputation', '0.25', '--f', '1'];
-    const joined = await ask('join', '--node-id', 'node-4', '--key', file('new.json'), ...more);
+    const joined = await ask('member', 'join', '--node-id', 'node-4', '--key', file('new.json'), ...more);
     expect(joined).toMatchObject({
       exitCode: EXIT.done,
       out: expect.stringContaining('epoch 1 (starting at sequence 49)') as string,
@@ -134,13 +145,13 @@ describe("the CLI's membership commands", () => {
       capabilities: ['planning', 'vision'],
     });
     const before = membership.next?.members[1]?.publicKey;
-    expect((await ask('rotate', '--node-id', 'node-1', '--key', file('next.json'))).exitCode).toBe(EXIT.done);
+    expect((await ask('member', 'rotate', '--node-id', 'node-1', '--key', file('next.json'))).exitCode).toBe(EXIT.done);
     expect(membership.next?.members[1]?.publicKey).not.toEqual(before);
     expect(server.requests.at(-1)?.url).toBe('/api/v1/cluster/rotate?wait=epoch&timeout_ms=30000');
   });
 
   it("are rejected if the operator's last nonce is a future timestamp, and succeed once --nonce-above selects a higher nonce", async () => {
-    const score = ['reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
+    const score = ['member', 'reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
     const ahead = Date.now() + 3_600_000;
     expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
     const before = server.requests.length;
@@ -153,10 +164,10 @@ describe("the CLI's membership commands", () => {
 
   it("`leave`, `reputation`, `isolate` (suspend voting rights) and `release` (restore them) update the next epoch's membership", async () => {
     const rows: readonly (readonly string[])[] = [
-      ['reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'säumig'],
-      ['isolate', '--node-id', 'node-3', '--evidence', file('proof')],
-      ['release', '--node-id', 'node-3'],
-      ['leave', '--node-id', 'node-0', '--f', '0'],
+      ['member', 'reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'säumig'],
+      ['member', 'isolate', '--node-id', 'node-3', '--evidence', file('proof')],
+      ['member', 'release', '--node-id', 'node-3'],
+      ['member', 'leave', '--node-id', 'node-0', '--f', '0'],
     ];
     for (const row of rows) expect((await ask(...row)).err.replace(/^waiting.*\n/, '')).toBe('');
     expect(membership.next?.members.map(({ nodeId, reputation }) => [nodeId, reputation])).toEqual([
@@ -170,7 +181,7 @@ describe("the CLI's membership commands", () => {
     const local = { ...genesis, local: true } as const;
     writeFileSync(file('local.json'), JSON.stringify(genesisToJson(local)));
     membership = membershipOf(local);
-    const score = ['reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'late'];
+    const score = ['member', 'reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'late'];
     const now = Date.now();
     const clock = jest.spyOn(Date, 'now');
     try {
@@ -192,31 +203,36 @@ describe("the CLI's membership commands", () => {
 
   it('`upgrade` records that a member supports a newer protocol version, but refuses to record a downgrade', async () => {
     const told = () => membership.next?.members.map(({ protocol }) => protocol);
-    expect(await ask('upgrade')).toMatchObject({
+    expect(await ask('member', 'upgrade')).toMatchObject({
       exitCode: EXIT.done,
       out: expect.stringContaining('supports protocol 1') as string,
     });
     expect(told()).toBeUndefined();
     known = 3;
-    expect((await ask('upgrade')).exitCode).toBe(EXIT.done);
+    expect((await ask('member', 'upgrade')).exitCode).toBe(EXIT.done);
     expect(told()).toEqual([1, 1, 3, 1]);
     known = 2;
     const outdated = 'node-2 supports only protocol 2, but the swarm has recorded protocol 3';
-    expect(await ask('upgrade')).toMatchObject({ exitCode: EXIT.no, err: expect.stringContaining(outdated) as string });
+    expect(await ask('member', 'upgrade')).toMatchObject({
+      exitCode: EXIT.no,
+      err: expect.stringContaining(outdated) as string,
+    });
   });
 
   it('`upgrade` says what remembered keys need, only on the way to protocol 5', async () => {
     known = 4;
-    expect((await ask('upgrade')).err).not.toContain('remember');
+    expect((await ask('member', 'upgrade')).err).not.toContain('remember');
     known = 5;
-    expect((await ask('upgrade')).err).toMatch(/for 400 days.*1,000 tickets a day add 45\.8 MiB.*`concordat status`/);
-    expect((await ask('upgrade')).err).not.toContain('remember');
+    expect((await ask('member', 'upgrade')).err).toMatch(
+      /for 400 days.*1,000 tickets a day add 45\.8 MiB.*`concordat status`/,
+    );
+    expect((await ask('member', 'upgrade')).err).not.toContain('remember');
   });
 
   it("`isolate` (suspend a member's voting rights) by default uses the newest proof of misbehaviour that the contacted server has", async () => {
-    expect((await ask('isolate', '--node-id', 'node-3')).exitCode).toBe(EXIT.done);
+    expect((await ask('member', 'isolate', '--node-id', 'node-3')).exitCode).toBe(EXIT.done);
     expect(server.requests.some(({ url }) => url === `/api/v1/evidence/${'2'.repeat(64)}`)).toBe(true);
-    expect(await ask('isolate', '--node-id', 'node-2')).toMatchObject({
+    expect(await ask('member', 'isolate', '--node-id', 'node-2')).toMatchObject({
       exitCode: EXIT.no,
       err: expect.stringContaining('has no evidence against node-2') as string,
     });
@@ -224,45 +240,74 @@ describe("the CLI's membership commands", () => {
 
   it('accept signatures from a quorum of members instead of an operator', async () => {
     const keys = (...nodes: string[]): string[] => nodes.flatMap((node) => ['--member-key', key(node)]);
-    expect((await ask('leave', '--node-id', 'node-3', '--f', '0', ...keys('node-0', 'node-1'))).exitCode).toBe(EXIT.no);
+    expect(
+      (await ask('member', 'leave', '--node-id', 'node-3', '--f', '0', ...keys('node-0', 'node-1'))).exitCode,
+    ).toBe(EXIT.no);
     expect(membership.next).toBeUndefined();
-    const enough = await ask('leave', '--node-id', 'node-3', '--f', '0', ...keys('node-0', 'node-1', 'node-2'));
+    const enough = await ask(
+      'member',
+      'leave',
+      '--node-id',
+      'node-3',
+      '--f',
+      '0',
+      ...keys('node-0', 'node-1', 'node-2'),
+    );
     expect(enough.exitCode).toBe(EXIT.done);
   });
 
   const failures: readonly [name: string, args: () => string[], exitCode: ExitCode, says: string][] = [
     [
       'a key that does not belong to an operator',
-      () => ['release', '--node-id', 'node-1', '--operator-key', file('stranger.json')],
+      () => ['member', 'release', '--node-id', 'node-1', '--operator-key', file('stranger.json')],
       EXIT.no,
       'approved neither',
     ],
-    ['the removal of a non-member', () => ['leave', '--node-id', 'node-9'], EXIT.no, 'node-9 is not a member'],
+    [
+      'the removal of a non-member',
+      () => ['member', 'leave', '--node-id', 'node-9'],
+      EXIT.no,
+      'node-9 is not a member',
+    ],
     [
       '--operator-key together with --member-key',
-      () => ['release', '--node-id', 'node-1', '--operator-key', file('operator.json'), '--member-key', key('node-0')],
+      () => [
+        'member',
+        'release',
+        '--node-id',
+        'node-1',
+        '--operator-key',
+        file('operator.json'),
+        '--member-key',
+        key('node-0'),
+      ],
       EXIT.usage,
       'not both',
     ],
     [
       'a reputation score above 1',
-      () => ['reputation', '--node-id', 'node-1', '--score', '2'],
+      () => ['member', 'reputation', '--node-id', 'node-1', '--score', '2'],
       EXIT.usage,
       'behavior_score: must be a number from 0 to 1',
     ],
     [
       'a non-numeric reputation score',
-      () => ['reputation', '--node-id', 'node-1', '--score', 'bad'],
+      () => ['member', 'reputation', '--node-id', 'node-1', '--score', 'bad'],
       EXIT.usage,
       'It must be a number',
     ],
     [
       'a missing evidence file',
-      () => ['isolate', '--node-id', 'node-1', '--evidence', file('none')],
+      () => ['member', 'isolate', '--node-id', 'node-1', '--evidence', file('none')],
       EXIT.usage,
       'cannot be read (ENOENT)',
     ],
-    ['a missing key file', () => ['join', '--node-id', 'node-4', '--key', file('none')], EXIT.usage, 'does not exist'],
+    [
+      'a missing key file',
+      () => ['member', 'join', '--node-id', 'node-4', '--key', file('none')],
+      EXIT.usage,
+      'does not exist',
+    ],
   ];
   it.each(failures.map(([name, args, exitCode, says]) => ({ name, args, exitCode, says })))(
     'reject $name',
@@ -276,7 +321,7 @@ describe("the CLI's membership commands", () => {
 
   it('exit with code 0 only once the change has taken effect or, with --no-wait, once the cluster has accepted it', async () => {
     status = 'accepted';
-    const args = ['reputation', '--node-id', 'node-1', '--score', '1'];
+    const args = ['member', 'reputation', '--node-id', 'node-1', '--score', '1'];
     expect((await ask(...args)).exitCode).toBe(EXIT.no);
     expect((await ask(...args, '--no-wait')).exitCode).toBe(EXIT.done);
     status = 'pending';
@@ -322,7 +367,7 @@ describe("the CLI's membership commands", () => {
   });
 
   it('`member what-if` (a dry run) takes already decided membership changes into account, and explains an invalid one', async () => {
-    await ask('join', '--node-id', 'node-4', '--key', file('new.json'));
+    await ask('member', 'join', '--node-id', 'node-4', '--key', file('new.json'));
     const { out } = await what('leave', '--node-id', 'node-4', '--json');
     expect(JSON.parse(out)).toMatchObject({ pending: true, before: { n: 5, quorum: 4 }, after: { n: 4, quorum: 3 } });
     expect(await what('leave', '--node-id', 'node-9')).toMatchObject({
@@ -337,7 +382,7 @@ describe("the CLI's membership commands", () => {
   });
 
   it('`epochs` verifies, prints and saves the epoch chain', async () => {
-    const said = await ask('epochs', '--out', file('epochs.json'));
+    const said = await ask('audit', 'epochs', '--out', file('epochs.json'));
     expect(said.exitCode).toBe(EXIT.done);
     expect(said.out).toMatch(/^│ 0 +│ 1 +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │ [0-9a-f]{64} │$/m);
     expect(said.out).toMatch(/^│ 1 +│ \d+ +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │ [0-9a-f]{64} │$/m);
@@ -345,13 +390,13 @@ describe("the CLI's membership commands", () => {
       format: EPOCH_CHAIN_FORMAT,
       changes: [{ table: { epoch: 1 } }],
     });
-    expect(await ask('epochs', '--max-epoch-age', '0')).toMatchObject({
+    expect(await ask('audit', 'epochs', '--max-epoch-age', '0')).toMatchObject({
       exitCode: EXIT.no,
       err: expect.stringContaining('but the limit is 0') as string,
     });
-    const other = await run(['genesis', '--nodes', '4', '--keys', file('other'), '--out', file('other.json')]);
+    const other = await run(['setup', 'genesis', '--nodes', '4', '--keys', file('other'), '--out', file('other.json')]);
     expect(other.exitCode).toBe(EXIT.done);
-    const refused = await run(['epochs', '--genesis', file('other.json'), '--server', server.url]);
+    const refused = await run(['audit', 'epochs', '--genesis', file('other.json'), '--server', server.url]);
     expect(refused).toMatchObject({
       exitCode: EXIT.no,
       err: expect.stringContaining('does not match the genesis') as string,
@@ -370,8 +415,8 @@ describe("the CLI's membership commands", () => {
     const read = (each: string) => readFileSync(join(folder, each), 'utf8');
     writeFileSync(join(folder, 'chain.json'), earlier);
     symlinkSync('chain.json', join(folder, 'link.json'));
-    const first = await ask('epochs', '--out', join(folder, name));
-    expect(await ask('epochs', '--out', join(folder, name))).toMatchObject({ exitCode: EXIT.done, err: '' });
+    const first = await ask('audit', 'epochs', '--out', join(folder, name));
+    expect(await ask('audit', 'epochs', '--out', join(folder, name))).toMatchObject({ exitCode: EXIT.done, err: '' });
     const old = readdirSync(folder).filter((each) => each.endsWith('.old'));
     expect(old.map(read)).toEqual(kept);
     expect(first.err.match(/chain\.json\.[\w-]+\.old/g) ?? []).toEqual(old);
@@ -383,9 +428,9 @@ describe("the CLI's membership commands", () => {
     ['keeps a longer', 2, true],
   ])('`epochs --out` %s chain of the same swarm', async (_, length, isKept) => {
     const out = join(mkdtempSync(file('chains-')), 'chain.json');
-    await ask('epochs', '--out', out);
+    await ask('audit', 'epochs', '--out', out);
     const chain = JSON.parse(readFileSync(out, 'utf8')) as { readonly changes: readonly unknown[] };
     writeFileSync(out, JSON.stringify({ ...chain, changes: Array.from({ length }, () => chain.changes[0]) }));
-    expect((await ask('epochs', '--out', out)).err.includes('is kept as')).toBe(isKept);
+    expect((await ask('audit', 'epochs', '--out', out)).err.includes('is kept as')).toBe(isKept);
   });
 });

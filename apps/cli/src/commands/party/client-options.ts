@@ -5,7 +5,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { duration } from '../../arguments/duration';
 import { httpUrl, integer, subjectToken } from '../../arguments/options';
 import { size } from '../../arguments/size';
-import { timeoutOption } from '../../arguments/renamed-option';
+import { timeoutOption } from '../../arguments/time-option';
 import { acceptContext } from '../../discovery/context-option';
 import { swarmOption } from '../../discovery/swarm-option';
 

@@ -45,7 +45,7 @@ interface ClientOptions extends SponsorOptions, TermOptions {
 }
 
 type RequestOptions = Readonly<Record<'genesis' | 'key', string>>;
-type Action = (client: NamedClient, options: ClientOptions, output: Output, command: Command) => Promise<Report>;
+type Action = (client: NamedClient, options: ClientOptions, output: Output) => Promise<Report>;
 
 const commandsBelow =
   (parent: Command, session: Session) =>
@@ -54,7 +54,7 @@ const commandsBelow =
       .argument('<name>', "name of the client, or MEMBER/NAME in one organisation's swarm (default: the first member)")
       .action(
         session.action((text: string, options: ClientOptions, parsed: Command) =>
-          runForClient(text, parsed, session, (client) => action(client, options, session.output, parsed)),
+          runForClient(text, parsed, session, (client) => action(client, options, session.output)),
         ),
       );
 
@@ -126,16 +126,12 @@ async function warnIfOpen(
 
 const argumentsOf = ({ fullName, selector }: NamedClient): string => [fullName, ...selector].map(shellWord).join(' ');
 
-async function grant(client: NamedClient, options: ClientOptions, output: Output, command: Command): Promise<Report> {
+async function grant(client: NamedClient, options: ClientOptions, output: Output): Promise<Report> {
   const { sponsor, name, fullName } = client;
   const { out = name } = options;
   const limits = updateIn(options);
   const terms = limits && updatedTerms({ role: 'proposer', quota: {}, expires_at: null }, limits);
-  // Scripts that use the command's old name rely on a token and an nkey.
-  const isOldName = command.parent?.name() === 'party';
-  const hasChosen = options.withToken === true || options.withNkey === true;
-  const issuesAll = isOldName && !hasChosen && sponsor.folder !== undefined && terms === undefined;
-  const { withToken = issuesAll, withNkey = issuesAll } = options;
+  const { withToken = false, withNkey = false } = options;
   const revoked = await releaseName(sponsor, name);
   await announcePoolCut(sponsor, 'this admission', output);
   const result = await grantClient(sponsor, { ...options, name, out, terms, withToken, withNkey });
@@ -154,9 +150,9 @@ async function grant(client: NamedClient, options: ClientOptions, output: Output
     ...(isDeferred && terms?.role === 'restricted'
       ? ['Its calls wait until the swarm has ordered the admission.']
       : []),
-    `Give the directory ${out} to the client. Its ${isOldName ? 'context' : 'client context'} is ${context}.`,
+    `Give the directory ${out} to the client. Its client context is ${context}.`,
     ...(options.request === undefined ? [] : ['The client puts its private key into that directory, as key.json.']),
-    ...(isOldName ? [] : [`To end its access, run \`concordat party revoke ${argumentsOf(client)}\`.`]),
+    `To end its access, run \`concordat party revoke ${argumentsOf(client)}\`.`,
   ];
   return { ...result, context, lines };
 }

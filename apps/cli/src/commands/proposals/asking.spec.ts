@@ -131,7 +131,7 @@ describe('proposal and status commands', () => {
   });
 
   const ask = (...args: string[]): ReturnType<typeof run> => {
-    const showsDecisions = ['propose', 'decide', 'get', 'history'].includes(args[0] ?? '');
+    const showsDecisions = ['submit', 'decide', 'get', 'history'].some((word) => args.slice(0, 2).includes(word));
     return run(showsDecisions ? [...args, '--unverified'] : args, { CONCORDAT_URL: server.url });
   };
 
@@ -157,7 +157,7 @@ describe('proposal and status commands', () => {
   it('`proposal submit --unanimous` waits for the outcome and, if the proposal is rejected, names the member that did not approve', async () => {
     const rejected = { ...active, status: 'rejected', reason: 'not approved by node-2', missing: ['node-2'] };
     proposeAnswer = { body: { ...accepted, ...rejected } };
-    const { exitCode, out } = await ask('propose', 'x', '--unanimous');
+    const { exitCode, out } = await ask('proposal', 'submit', 'x', '--unanimous');
     expect(server.requests[0]).toMatchObject({
       url: '/api/v1/propose?wait=true',
       body: { value: 'x', require_unanimous: true },
@@ -168,22 +168,22 @@ describe('proposal and status commands', () => {
   it.each(values)(
     '`propose` sends its command-line argument to the server as the proposed value (argument: $text)',
     async ({ text, value }) => {
-      const { exitCode, out } = await ask('propose', text, '--json');
+      const { exitCode, out } = await ask('proposal', 'submit', text, '--json');
       expect({ exitCode, out: JSON.parse(out) as unknown }).toEqual({ exitCode: EXIT.done, out: accepted });
       expect(server.requests).toEqual([{ method: 'POST', url: '/api/v1/propose', body: { value } }]);
     },
   );
 
   it('`propose` sends all its options in the request', async () => {
-    const options = ['--category', 'configuration', '--priority', 'high', '--proposer', 'me', '--timeout-ms', '2000'];
-    await ask('propose', 'x', ...options);
+    const options = ['--category', 'configuration', '--priority', 'high', '--proposer', 'me', '--timeout', '2s'];
+    await ask('proposal', 'submit', 'x', ...options);
     const expected = { value: 'x', category: 'configuration', priority: 'high', proposer_id: 'me', timeout_ms: 2000 };
     expect(server.requests.map(({ body }) => body)).toEqual([expected]);
   });
 
   it('`proposal submit --wait` prints the decision', async () => {
     proposeAnswer = { body: { ...accepted, ...decided } };
-    const { exitCode, out } = await ask('propose', 'x', '--wait');
+    const { exitCode, out } = await ask('proposal', 'submit', 'x', '--wait');
     expect(server.requests[0]?.url).toBe('/api/v1/propose?wait=true');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatchInlineSnapshot(`
@@ -203,13 +203,13 @@ describe('proposal and status commands', () => {
   it.each([
     { status: 'decided', options: [], exitCode: EXIT.done },
     { status: 'decided', options: ['--wait', '--json', '--priority', 'high'], exitCode: EXIT.done },
-    { status: 'expired', options: ['--timeout-ms', '2000'], exitCode: EXIT.no },
+    { status: 'expired', options: ['--timeout', '2s'], exitCode: EXIT.no },
   ])(
     '`decide` behaves exactly like `proposal submit --wait` (proposal outcome: $status, options: $options)',
     async ({ status, options, exitCode }) => {
       proposeAnswer = { body: { ...accepted, ...decided, status } };
       const ofDecide = await ask('decide', 'x', ...options);
-      expect(ofDecide).toEqual(await ask('propose', 'x', '--wait', ...options));
+      expect(ofDecide).toEqual(await ask('proposal', 'submit', 'x', '--wait', ...options));
       expect(ofDecide.exitCode).toBe(exitCode);
       expect(server.requests[0]?.url).toBe('/api/v1/propose?wait=true');
       expect(server.requests[0]).toEqual(server.requests[1]);
@@ -219,19 +219,19 @@ describe('proposal and status commands', () => {
   it("`proposal submit --cert` writes the decision's certificate to a file", async () => {
     proposeAnswer = { body: decided };
     const file = join(folder.path, 'decided.json');
-    expect((await ask('propose', 'x', '--cert', file)).exitCode).toBe(EXIT.done);
+    expect((await ask('proposal', 'submit', 'x', '--cert', file)).exitCode).toBe(EXIT.done);
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(decided.certificate, null, 2)}\n`);
   });
 
   it('`proposal get --cert` writes the certificate of an earlier decision to a file', async () => {
     const file = join(folder.path, 'earlier.json');
-    const { out } = await ask('get', 'node-1:0:7', '--cert', file);
+    const { out } = await ask('proposal', 'get', 'node-1:0:7', '--cert', file);
     expect(out).toContain(`certificate       ${file}`);
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(decided.certificate, null, 2)}\n`);
   });
 
   it('`proposal submit --cert` proposes nothing if the file cannot be written', async () => {
-    const { exitCode, err } = await ask('propose', 'x', '--cert', join(folder.path, 'missing', 'c.json'));
+    const { exitCode, err } = await ask('proposal', 'submit', 'x', '--cert', join(folder.path, 'missing', 'c.json'));
     expect([exitCode, err, server.requests]).toEqual([EXIT.usage, expect.stringContaining('ENOENT'), []]);
   });
 
@@ -240,7 +240,7 @@ describe('proposal and status commands', () => {
     const full = jest.spyOn(fs, 'fsyncSync').mockImplementation(() => {
       throw Object.assign(new Error('full'), { code: 'ENOSPC' });
     });
-    const { exitCode, err } = await ask('propose', 'x', '--cert', join(folder.path, 'full.json'));
+    const { exitCode, err } = await ask('proposal', 'submit', 'x', '--cert', join(folder.path, 'full.json'));
     full.mockRestore();
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('node-1:0:7 is decided, but its certificate cannot be written');
@@ -250,7 +250,7 @@ describe('proposal and status commands', () => {
   it('`proposal submit --cert` exits with code 1 and writes no file when the proposal is not decided', async () => {
     proposeAnswer = { body: { ...decided, status: 'expired' } };
     const file = join(folder.path, 'expired.json');
-    expect((await ask('propose', 'x', '--cert', file)).exitCode).toBe(EXIT.no);
+    expect((await ask('proposal', 'submit', 'x', '--cert', file)).exitCode).toBe(EXIT.no);
     expect(existsSync(file)).toBe(false);
   });
 
@@ -259,11 +259,11 @@ describe('proposal and status commands', () => {
     ['node-1:0:8', EXIT.no],
     ['node-1:0:9', EXIT.no],
   ])('`get` succeeds only for a decided proposal: %s exits with code %i', async (id, exitCode) => {
-    expect((await ask('get', id)).exitCode).toBe(exitCode);
+    expect((await ask('proposal', 'get', id)).exitCode).toBe(exitCode);
   });
 
   it('`why` explains why a proposal is not decided', async () => {
-    const { exitCode, out } = await ask('why', 'node-1:0:8');
+    const { exitCode, out } = await ask('proposal', 'why', 'node-1:0:8');
     expect(server.requests[0]?.url).toBe('/api/v1/why?proposal_id=node-1%3A0%3A8');
     expect(exitCode).toBe(EXIT.no);
     expect(out).toMatchInlineSnapshot(`
@@ -286,12 +286,12 @@ describe('proposal and status commands', () => {
       └─────────┴─────────────┴────────────┘
       "
     `);
-    const asJson = await ask('why', 'node-1:0:8', '--json');
+    const asJson = await ask('proposal', 'why', 'node-1:0:8', '--json');
     expect(JSON.parse(asJson.out)).toEqual(why);
   });
 
   it('`why` reports a decided proposal, and exits with code 0', async () => {
-    const { exitCode, out } = await ask('why', 'node-1:0:7');
+    const { exitCode, out } = await ask('proposal', 'why', 'node-1:0:7');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('It is decided, at sequence 9.');
     expect(out).not.toContain('missing');
@@ -340,7 +340,7 @@ describe('proposal and status commands', () => {
   });
 
   it('`history` escapes terminal control characters in decided values', async () => {
-    const { exitCode, out } = await ask('history', '--limit', '3', '--cursor', 'c d');
+    const { exitCode, out } = await ask('proposal', 'history', '--limit', '3', '--cursor', 'c d');
     expect(server.requests[0]?.url).toBe('/api/v1/history?limit=3&cursor=c%20d&scope=proposals');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('x\\u001b[31m');
@@ -358,7 +358,7 @@ describe('proposal and status commands', () => {
     "`propose` prints the server's error and exits with the matching code ($name: HTTP $status, exit code $exitCode)",
     async ({ status, code, exitCode }) => {
       proposeAnswer = { status, body: { error: { code, message: 'because' } } };
-      const answer = await ask('propose', 'x', '--json');
+      const answer = await ask('proposal', 'submit', 'x', '--json');
       expect({ ...answer, err: JSON.parse(answer.err) as unknown }).toEqual({
         exitCode,
         out: '',

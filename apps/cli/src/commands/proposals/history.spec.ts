@@ -19,7 +19,7 @@ describe('concordat proposal history', () => {
   afterAll(() => server.close());
 
   const history = (...args: string[]): Promise<Captured> =>
-    run(['history', '--unverified', '--server', server.url, ...args]);
+    run(['proposal', 'history', '--unverified', '--server', server.url, ...args]);
   const idsIn = ({ out }: Captured): string[] =>
     (JSON.parse(out) as { recent_decisions: { proposal_id: string }[] }).recent_decisions.map(
       ({ proposal_id: id }) => id,

@@ -3,7 +3,7 @@ import { CLIENT_CATEGORIES, PRIORITIES, type Priority } from '@concordat/protoco
 import { EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { jsonOrText, subjectToken } from '../../arguments/options';
-import { timeoutOption } from '../../arguments/renamed-option';
+import { timeoutOption } from '../../arguments/time-option';
 import { NoMemberError } from '../../contexts/member-failover';
 import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';

@@ -9,7 +9,7 @@ const at = (name: string): string => join(folder.path, name);
 const genesis = ['--genesis', at('genesis.json')];
 
 beforeAll(async () => {
-  await run(['genesis', '--nodes', '4', '--keys', at('keys'), '--out', at('genesis.json')]);
+  await run(['setup', 'genesis', '--nodes', '4', '--keys', at('keys'), '--out', at('genesis.json')]);
   writeFileSync(at('binary'), Buffer.from([0xff, 0x00]));
   writeFileSync(at('large'), 'x'.repeat(65_537));
   writeFileSync(at('half.jsonl'), '{"key":"a","value":"1"}\n{"key":"b"}\n');
@@ -25,8 +25,8 @@ describe('local input validation of the state and lock commands', () => {
     [['lock', '', '--', 'make'], 'name: must not be empty'],
     [['lock', 'a', '--wait', '10', '--', 'make'], 'a duration with a unit'],
     [['lock', 'a', '--ttl', '0.1s', '--', 'make'], 'from 500ms to 24h'],
-    [['why', 'n:0:1', '--lock', 'a'], 'not both'],
-    [['why'], "missing required argument 'id'"],
+    [['proposal', 'why', 'n:0:1', '--lock', 'a'], 'not both'],
+    [['proposal', 'why'], "missing required argument 'id'"],
     [['state', 'get', 'a\r'], 'key: must be text without control characters'],
     [['state', 'get', 'a', '--read', 'any', '--proof', at('proof')], 'returns no proof'],
     [['state', 'put', 'a', '1', '--from', at('large')], 'not both'],
@@ -89,7 +89,7 @@ describe('lock inspection', () => {
   const claim = { lease: 4, owner: 'o', value: 'host\u001b[2J', fence: 5, left_ms: 8_200 };
   const lock = { name: 'a', permits: 1, held: 1, waiting: 1, holders: [claim], waiters: [{ ...claim, fence: null }] };
 
-  it.each([[['state', 'why', 'a']], [['why', '--lock', 'a']]])(
+  it.each([[['state', 'why', 'a']], [['proposal', 'why', '--lock', 'a']]])(
     'prints the holders of a lock and the clients waiting for it (CLI arguments: %j)',
     async (args) => {
       const server = await FakeServer.listen({ 'GET /api/v1/state/lock': () => ({ body: { revision: 6, lock } }) });

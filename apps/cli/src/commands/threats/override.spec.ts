@@ -19,7 +19,7 @@ describe("`concordat guard override` (an operator's manual command to the threat
 
   beforeAll(async () => {
     await run([
-      ...['genesis', '--nodes', '4', '--keys', folder.path, '--out', file('genesis.json')],
+      ...['setup', 'genesis', '--nodes', '4', '--keys', folder.path, '--out', file('genesis.json')],
       ...['--operator-key-out', file('operator.json')],
     ]);
     genesis = readGenesisFile(file('genesis.json'));
@@ -52,7 +52,7 @@ describe("`concordat guard override` (an operator's manual command to the threat
   });
 
   const override = (...args: string[]): Promise<Captured> =>
-    run(['override', ...args, '--genesis', file('genesis.json'), '--orchestrator', server.url]);
+    run(['guard', 'override', ...args, '--genesis', file('genesis.json'), '--orchestrator', server.url]);
 
   it("signs by default with the operator key in the genesis file's directory, and fails if given a non-operator key", async () => {
     expect(await override('level', 'maximum')).toEqual({ exitCode: EXIT.done, out: 'so be it\n', err: '' });

@@ -4,7 +4,6 @@ import { type Command, Option } from 'commander';
 import { folderOption, PartOption } from '../../discovery/parts';
 import { orDuration } from '../../arguments/duration';
 import { integer, subjectToken } from '../../arguments/options';
-import { RenamedOption } from '../../arguments/renamed-option';
 import { DEFAULT_ORCHESTRATOR, Protection, type ProtectOptions } from '../../protect/protection';
 import { type Session } from '../../session';
 
@@ -15,27 +14,23 @@ export function registerProtect(program: Command, session: Session): void {
     .description(
       'Run the guards (monitoring services) next to a running swarm, and write a security report when they stop.',
     )
-    .addOption(new Option('--swarm-id <name>', 'the same as --swarm').argParser(subjectToken).hideHelp())
+    .option('--swarm-id <name>', 'the same as --swarm', subjectToken)
     .option('--node-id <id>', 'name of the orchestrator that this command starts', subjectToken, DEFAULT_ORCHESTRATOR)
-    .addOption(
-      new RenamedOption('--nodes <n>', 'expected number of members', { was: '--total-nodes <n>' }).argParser(
-        integer(1, 1_024),
-      ),
-    )
+    .option('--nodes, --total-nodes <n>', 'expected number of members', integer(1, 1_024))
     .addOption(
       new Option('--protection-level <level>', 'how the guards respond to threats')
         .choices(PROTECTION_LEVELS)
         .default('enhanced'),
     )
-    .addOption(
-      new RenamedOption('--duration <time>', 'how long to monitor, such as 10m (default: until Ctrl-C)', {
-        was: '--monitor-duration <seconds>',
-      }).argParser(orDuration(1_000, integer(1, 31_536_000))),
+    .option(
+      '--duration, --monitor-duration <time>',
+      'how long to monitor, such as 10m (default: until Ctrl-C)',
+      orDuration(1_000, integer(1, 31_536_000)),
     )
-    .addOption(
-      new RenamedOption('--out <file>', 'file for the JSON report; a human-readable report is written next to it', {
-        was: '--output-report <file>',
-      }).default('security_assessment.json'),
+    .option(
+      '--out, --output-report <file>',
+      'file for the JSON report; a human-readable report is written next to it',
+      'security_assessment.json',
     )
     .addOption(folderOption())
     .addOption(new PartOption('broker', '--nats <url>', 'URL of the NATS server'))

@@ -8,11 +8,11 @@ const folder = temporaryFolder();
 const at = (name: string): string => join(folder.path, name);
 const genesis = ['--genesis', at('genesis.json')];
 const HOME = { HOME: at('home') };
-const ASK = ['ask', '--kind', 'pay', '--once', 'a'];
+const ASK = ['request', '--kind', 'pay', '--once', 'a'];
 const SET = ['policy', 'set', 'p', '--approver', partyId('a')];
 
 beforeAll(async () => {
-  await run(['genesis', '--nodes', '4', '--keys', at('keys'), '--out', at('genesis.json')]);
+  await run(['setup', 'genesis', '--nodes', '4', '--keys', at('keys'), '--out', at('genesis.json')]);
   const policy = { name: 'p', kinds: ['p'], requesters: 'anybody', rule: 0, executors: [] };
   writeFileSync(at('typo.json'), JSON.stringify({ ...policy, exclusiv: true }));
   writeFileSync(at('list.json'), JSON.stringify([policy]));
@@ -33,7 +33,7 @@ describe('local input validation of `concordat ticket`', () => {
       'cannot be used to record executed commands (EEXIST)',
     ],
     [['run', '--kind', 'k', '--', 'make', 'x'.repeat(1024 * 1024)], 'the limit is 1048576 bytes (1 MiB)'],
-    [['ask', '--kind', 'k'], "required option '--once"],
+    [['request', '--kind', 'k'], "required option '--once"],
     [[...ASK, '--arguments', '{a:1}'], 'arguments: not JSON'],
     [[...ASK, '--arguments', '{"to":1,"to":2}'], 'to appears twice'],
     [[...ASK, '--arguments', '{"to":12345678901234567891}'], 'to is a number that cannot be represented exactly'],
@@ -114,7 +114,9 @@ describe('concordat ticket whoami', () => {
   });
 
   it('prints for --key the client id that `concordat setup key` reported', async () => {
-    const made = JSON.parse((await run(['key', at('alice.json'), '--json'])).out) as { readonly client_id: string };
+    const made = JSON.parse((await run(['setup', 'key', at('alice.json'), '--json'])).out) as {
+      readonly client_id: string;
+    };
     expect((await run(['ticket', 'whoami', '--key', at('alice.json')])).out).toBe(`${made.client_id}\n`);
   });
 

@@ -7,7 +7,7 @@ import { defaultNodes, type SwarmForm } from './swarm-form';
 export interface FoundingSettings {
   readonly nodes: number;
   readonly f: number;
-  readonly protocol: EngineName;
+  readonly engine: EngineName;
   readonly weightedVoting: boolean;
 }
 
@@ -53,7 +53,7 @@ export function foundingSettings(
 ): FoundingSettings {
   const total = integerIn(env, 'TOTAL_NODES', 1, LOCAL_NODES_MAX);
   const faults = integerIn(env, 'BYZANTINE_THRESHOLD', 0, faultsTolerated(LOCAL_NODES_MAX));
-  const engine = choiceIn(env, 'CONSENSUS_PROTOCOL', Object.keys(ENGINES) as EngineName[]);
+  const engineSetting = choiceIn(env, 'CONSENSUS_PROTOCOL', Object.keys(ENGINES) as EngineName[]);
   const weightedVoting = choiceIn(env, 'WEIGHTED_VOTING', [true, false]) ?? false;
   const nodes = agreed(['--nodes', nodesOption], ['TOTAL_NODES', total]) ?? defaultNodes(faults);
   const f = faults ?? faultsTolerated(nodes);
@@ -63,6 +63,6 @@ export function foundingSettings(
       `BYZANTINE_THRESHOLD is ${f}, which needs ${3 * f + 1} members, but ${source} is ${nodes}: change or omit one of the two.`,
     );
   }
-  const protocol = agreed(['--engine', form.protocol], ['CONSENSUS_PROTOCOL', engine]) ?? 'pbft';
-  return { nodes, f, protocol, weightedVoting };
+  const engine = agreed(['--engine', form.engine], ['CONSENSUS_PROTOCOL', engineSetting]) ?? 'pbft';
+  return { nodes, f, engine, weightedVoting };
 }

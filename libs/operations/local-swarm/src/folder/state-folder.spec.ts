@@ -25,9 +25,9 @@ describe('the data directory of a local swarm (cluster)', () => {
 
   it('stores the requested consensus algorithm, and reuses it if none is specified', () => {
     const folder = fresh();
-    const made = openSwarmState({ folder, swarm: 'local', form: { protocol: 'hotstuff' } });
+    const made = openSwarmState({ folder, swarm: 'local', form: { engine: 'hotstuff' } });
     expect(made.genesis.table.engine).toBe('hotstuff');
-    for (const options of [{}, { form: { protocol: 'hotstuff' as const } }])
+    for (const options of [{}, { form: { engine: 'hotstuff' as const } }])
       expect(openSwarmState({ folder, swarm: 'local', ...options })).toEqual({ ...made, created: false });
   });
 
@@ -119,7 +119,7 @@ describe('the data directory of a local swarm (cluster)', () => {
     {
       name: 'another engine',
       spoil: () => undefined,
-      form: { protocol: 'hotstuff' },
+      form: { engine: 'hotstuff' },
       says: 'contains a swarm that uses "pbft", but --engine is "hotstuff": omit the option to start this swarm',
     },
     {

@@ -10,7 +10,7 @@ import { type SnapshotStart, usageError } from '@concordat/tooling';
 
 /** The protocol options of a new swarm, shared by `up`, `setup genesis` and `lab bench`. */
 export interface SwarmForm extends SnapshotStart {
-  readonly protocol?: EngineName;
+  readonly engine?: EngineName;
   readonly protocolVersion?: number;
   readonly certificates?: CertificateForm | 'auto';
   readonly threshold?: boolean;
@@ -41,7 +41,7 @@ export function settingsOf(
   f?: number,
 ): Pick<EpochTable, 'engine' | 'certificateForm' | 'thresholdKey'> &
   Partial<BatchBounds> & { readonly protocol: number } {
-  const { protocol: engine = 'pbft', certificates = 'auto', threshold: thresholdKey = false, profile } = form;
+  const { engine = 'pbft', certificates = 'auto', threshold: thresholdKey = false, profile } = form;
   const protocol = form.protocolVersion ?? PROTOCOL_VERSION;
   const certificateForm = certificates === 'auto' ? cheapestCertificateForm(engine, n, f) : certificates;
   return { engine, protocol, certificateForm, thresholdKey, ...(profile === undefined ? {} : PROFILES[profile]) };
@@ -57,7 +57,7 @@ export const memberEnvironment = ({ profile }: SwarmForm, env: NodeJS.ProcessEnv
 export function checkForm(folder: string, asked: SwarmForm, table: EpochTable, way: string): void {
   const certificates = asked.certificates === 'auto' ? undefined : asked.certificates;
   const rows = [
-    ['--engine', asked.protocol, table.engine],
+    ['--engine', asked.engine, table.engine],
     ['--certificates', certificates, table.certificateForm],
   ] as const;
   for (const [option, wanted, has] of rows)

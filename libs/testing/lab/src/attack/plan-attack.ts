@@ -8,7 +8,7 @@ import { type AttackPlan } from './run-attack';
 export interface AttackOptions {
   /** The data directory of the local swarm. */
   readonly data: string;
-  readonly member?: string;
+  readonly nodeId?: string;
   readonly strength: number;
   /** In seconds. */
   readonly duration: number;
@@ -23,7 +23,7 @@ export interface AttackOptions {
  */
 export function planAttack(
   attack: Attack,
-  { data, member, strength, duration, untilAnswered }: AttackOptions,
+  { data, nodeId: member, strength, duration, untilAnswered }: AttackOptions,
   swarm: AttackedSwarm,
   selector: string,
 ): AttackPlan {

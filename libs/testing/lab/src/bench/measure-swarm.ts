@@ -33,11 +33,11 @@ export function measure(measuring: Measuring): Promise<ExitCode> {
 }
 
 async function measureSpeed({ swarm, options, output, progress, signal }: Measuring): Promise<ExitCode> {
-  const { nodes, protocol = 'pbft', runs, durationS, warmUpS, dir } = options;
+  const { nodes, engine = 'pbft', runs, durationS, warmUpS, dir } = options;
   const entries: BenchEntry[] = [];
   const baseline = options.baseline ? await swarm.startBaseline(signal) : undefined;
   const watchers = options.watchers === undefined ? undefined : await Watchers.open(swarm.urls(), options.watchers);
-  const plan = { nodes, protocol, runs, durationS, warmUpS, durable: isOnDisk(dir) };
+  const plan = { nodes, protocol: engine, runs, durationS, warmUpS, durable: isOnDisk(dir) };
   for (const scenario of chosen(options, SCENARIOS))
     entries.push(await measureScenario(scenario, plan, { swarm, baseline, watchers, progress }));
   watchers?.close();
@@ -86,7 +86,7 @@ async function soak({ swarm, options, output, progress }: Measuring, minutes: nu
     output.event(now, describeMinute(now));
   }
   progress.stop();
-  const report = soakReport(scenario.name, options.protocol ?? 'pbft', seen);
+  const report = soakReport(scenario.name, options.engine ?? 'pbft', seen);
   output.result(report, () => describeSoak(report));
   return report.holds ? EXIT.done : EXIT.no;
 }

@@ -74,7 +74,7 @@ async function compareProfiles(
   lifetime: Lifetime,
   progress: Progress,
 ): Promise<ExitCode> {
-  const { runs, durationS, warmUpS, protocol = 'pbft', linkKbit } = options;
+  const { runs, durationS, warmUpS, engine = 'pbft', linkKbit } = options;
   const plan = {
     warmUpMs: warmUpS * MS,
     idleMs: durationS * MS,
@@ -89,7 +89,7 @@ async function compareProfiles(
       const { profile: _, ...plain } = options;
       const form = profile === 'edge' ? { ...plain, profile } : plain;
       const code = await withSwarm(form, env, lifetime, async (swarm) => {
-        seen.push(await runProfile({ profile, protocol }, swarm.measured(), plan));
+        seen.push(await runProfile({ profile, protocol: engine }, swarm.measured(), plan));
         return EXIT.done;
       });
       if (code !== EXIT.done) return code;
