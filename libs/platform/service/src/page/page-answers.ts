@@ -85,8 +85,7 @@ export class PageAnswers {
   }
 
   /**
-   * Adds the names of the first clients that occur in a response. An older protocol, member or broker configuration has no
-   * names, and the page then shows ids.
+   * Adds the names of the first clients that occur in a response. If the lookup fails, the page shows ids.
    */
   async withNames<T extends object>(
     answering: Promise<T>,

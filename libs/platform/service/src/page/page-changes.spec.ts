@@ -19,5 +19,5 @@ it('checks the first changes of the member table, and no other changes', async (
 });
 
 it('lists a change that no member can check', async () => {
-  expect(await checksOf(['leave'], () => Promise.reject(new Error('unknown field')))).toEqual({});
+  expect(await checksOf(['leave'], () => Promise.reject(new Error('no member responds')))).toEqual({});
 });

@@ -17,7 +17,7 @@ export async function pageChanges(
     ofTable.slice(0, CHECKED_CHANGES_MAX).map(({ id, change }) =>
       answers.ofMembers('check_change', { change }, { timeoutMs: ANSWER_MS }).then(
         (check) => [[id, check] as const],
-        // A member before 0.6.0 has no such operation.
+        // The change is listed without its check.
         () => [],
       ),
     ),

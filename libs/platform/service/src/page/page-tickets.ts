@@ -141,7 +141,6 @@ export async function pageTicket(members: Members, id: number): Promise<AnswerOf
   const { ticket } = await members.ofMembers('get_ticket', { ticket: id, wait_ms: 0 });
   if (ticket.state !== 'asked') return { ticket: await withUnit(ticket, policiesOf(members)) };
   const asked = await withVoters(ticket, policiesOf(members), createComparison(members));
-  // The lookup fails before protocol 4, which has no passkeys.
   const origins = await passkeyOrigins(members, asked).catch(() => []);
   return { ticket: asked, ...(origins.length > 0 && { passkey_origins: origins }) };
 }

@@ -62,7 +62,6 @@ describe('the web dashboard', () => {
     const unexpected = (fields: unknown): void => expect(fields).toBeUndefined();
     const app = await createTestApp({
       module: controllersModule('security-monitor', { ...BARE_GUARD, page: source }, () => []),
-      readBody: (body) => ({ ok: true, value: JSON.parse(new TextDecoder().decode(body)) as unknown }),
       bodyBytesMax: 1_024,
       logger: { error: unexpected },
       onFatal: unexpected,
@@ -169,8 +168,8 @@ describe('the web dashboard', () => {
   });
 
   it('returns the reason if the shared state is unavailable', async () => {
-    const old = await serve(() => Promise.reject(new ApiError(400, 'NOT_SUPPORTED', 'it needs protocol 2')));
-    expect((await old.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'NOT_SUPPORTED' } });
+    const refusing = await serve(() => Promise.reject(new ApiError(403, 'FORBIDDEN', 'the token may not read')));
+    expect((await refusing.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'FORBIDDEN' } });
     const alone = await serve(nobody);
     expect((await alone.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'NO_MEMBER' } });
   });

@@ -1,4 +1,4 @@
-import { type AnswerOf, ApiError } from '@concordat/api';
+import { type AnswerOf } from '@concordat/api';
 import { getOrInsert } from '@concordat/protocol';
 import {
   type EarlierRejections,
@@ -20,18 +20,16 @@ export type Comparison = (ticket: Ticket) => Promise<Compared>;
 /** The page does not wait long for a search, because it can show a warning instead. */
 const LIMITS = { timeoutMs: 1_000 };
 
-/** Resolves with null after a failure, and with undefined before protocol 5, whose members reject the request. */
-async function firstPage(members: Members, { id, kind, resource, digest }: Ticket): Promise<Found | null | undefined> {
+/** Resolves with undefined after a failure. */
+async function firstPage(members: Members, { id, kind, resource, digest }: Ticket): Promise<Found | undefined> {
   try {
     return await members.ofMembers('equal_tickets', { kind, resource, digest, ticket: id, by_position: true }, LIMITS);
-  } catch (thrown) {
-    return thrown instanceof ApiError && thrown.code === 'INVALID_FIELD' ? undefined : null;
+  } catch {
+    return undefined;
   }
 }
 
-function equalField(found: Found | null | undefined): Pick<Compared, 'equal'> {
-  if (found === undefined) return {};
-  if (found === null) return { equal: null };
+function equalField(found: Found): Pick<Compared, 'equal'> {
   if (found.tickets.length > 0) return { equal: found.tickets.map(({ id, state }) => ({ id, state })) };
   return found.next === null && found.indexed ? {} : { equal: null };
 }
@@ -40,10 +38,11 @@ function equalField(found: Found | null | undefined): Pick<Compared, 'equal'> {
 export function createComparison(members: Members): Comparison {
   const newestByKind = new Map<string, Promise<AnswerOf<'list_tickets'>>>();
 
-  async function rejectionsOf(ticket: Ticket, found: Found | undefined): Promise<EarlierRejections> {
-    const isLast = found === undefined || found.next === null;
-    const last = isLast ? found : await members.ofMembers('equal_tickets', rejectionsQuestion(ticket), LIMITS);
-    if (last?.rejections !== undefined) return last.rejections;
+  async function rejectionsOf(ticket: Ticket, found: Found): Promise<EarlierRejections> {
+    const last =
+      found.next === null ? found : await members.ofMembers('equal_tickets', rejectionsQuestion(ticket), LIMITS);
+    if (last.rejections !== undefined) return last.rejections;
+    // After an upgrade, the members' index of rejections is incomplete until they have read the stored tickets.
     const { kind } = ticket;
     const newest = await getOrInsert(newestByKind, kind, () => members.ofMembers('list_tickets', { kind }, LIMITS));
     return rejectionsAmong(ticket, newest.tickets, newest.next === null);
@@ -51,7 +50,8 @@ export function createComparison(members: Members): Comparison {
 
   return async (ticket) => {
     const found = await firstPage(members, ticket);
-    const rejections = found === null ? NOT_SEARCHED : await rejectionsOf(ticket, found).catch(() => NOT_SEARCHED);
+    if (found === undefined) return { equal: null, ...rejectionsField(NOT_SEARCHED) };
+    const rejections = await rejectionsOf(ticket, found).catch(() => NOT_SEARCHED);
     return { ...equalField(found), ...rejectionsField(rejections) };
   };
 }
