@@ -1,4 +1,4 @@
-import { JSON_DEPTH_MAX, readJson } from '@concordat/client/internal';
+import { JSON_DEPTH_MAX } from '@concordat/protocol';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,
@@ -33,7 +33,7 @@ import { createLoggerMetrics, type LoggerMetrics } from './metrics';
     AuditLogModule,
     GuardModule.forRoot({
       service: 'memory-logger',
-      readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),
+      bodyDepthMax: JSON_DEPTH_MAX + 1,
       after: { module: AuditLogModule, provider: AUDIT_LOG },
     }),
     MetricsModule.forRoot(({ settings }: LoggerConfig, bus) => {

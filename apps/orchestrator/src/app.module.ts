@@ -1,5 +1,5 @@
 import { askMembers } from '@concordat/client';
-import { parseResponse, readJson } from '@concordat/client/internal';
+import { parseResponse } from '@concordat/client/internal';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,
@@ -34,7 +34,6 @@ import { WebSocketProxy } from './web-socket-proxy';
     SavedStateModule,
     GuardModule.forRoot({
       service: 'orchestrator',
-      readBody: readJson,
       after: { module: SavedStateModule, provider: SavedState },
     }),
     MetricsModule.forRoot(({ settings }: OrchestratorConfig, bus) => {

@@ -1,4 +1,3 @@
-import { readJson } from '@concordat/client/internal';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,
@@ -24,7 +23,7 @@ import { SecurityMonitor } from './security-monitor';
 @Module({
   imports: [
     LoggerModule,
-    GuardModule.forRoot({ service: 'security-monitor', readBody: readJson }),
+    GuardModule.forRoot({ service: 'security-monitor' }),
     MetricsModule.forRoot(({ settings }: MonitorConfig, bus) => {
       const metrics = createMonitorMetrics();
       metrics.standing.follow(bus, settings);

@@ -1,4 +1,4 @@
-import { JSON_DEPTH_MAX, readJson } from '@concordat/client/internal';
+import { JSON_DEPTH_MAX } from '@concordat/protocol';
 import { NatsBus } from '@concordat/nats';
 import {
   apiController,
@@ -25,7 +25,7 @@ import { ProofFolder } from './watch/proof-folder';
 @Module({
   imports: [
     LoggerModule,
-    GuardModule.forRoot({ service: 'validator', readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1) }),
+    GuardModule.forRoot({ service: 'validator', bodyDepthMax: JSON_DEPTH_MAX + 1 }),
     MetricsModule.forRoot(({ settings }: ValidatorConfig, bus) => {
       const metrics = createValidatorMetrics();
       metrics.bus.follow(bus);

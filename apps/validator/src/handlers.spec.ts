@@ -1,5 +1,4 @@
 import 'reflect-metadata';
-import { readJson } from '@concordat/client/internal';
 import { fromHex, toBase64Url } from '@concordat/protocol';
 import { controllersModule, createTestApp } from '@concordat/service/testing';
 import { until } from '@concordat/until';
@@ -20,7 +19,6 @@ describe('the REST API of the service that audits consensus messages', () => {
         { handlers: validatorHandlers(swarm.validator, swarm.metrics), metrics: swarm.metrics },
         () => [],
       ),
-      readBody: (body) => readJson(body),
       bodyBytesMax: 1 << 20,
       logger: { error: (fields) => expect(fields).toBeUndefined() },
       onFatal: (error) => expect(error).toBeUndefined(),

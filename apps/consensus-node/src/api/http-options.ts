@@ -1,6 +1,5 @@
 import { OPERATIONS } from '@concordat/api';
-import { JSON_DEPTH_MAX, readJson } from '@concordat/client/internal';
-import { METADATA_BYTES_MAX, VALUE_BYTES_MAX } from '@concordat/protocol';
+import { JSON_DEPTH_MAX, METADATA_BYTES_MAX, VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type HttpOptions } from '@concordat/service';
 import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { type StatusPort } from '../member/member-port';
@@ -20,9 +19,8 @@ export const CEREMONY_BYTES_MAX = 32 * 1024;
 /** Returns how a member reads HTTP requests and writes responses. */
 export const memberHttpOptions = (member: StatusPort): HttpOptions => ({
   stateHeaders: () => ({ 'X-Consensus-View': String(member.state().view), 'X-Node-State': member.health() }),
-  // `readJson` checks the nesting depth before parsing. The body may be one level deeper than a proposed value,
-  // because the body contains the value.
-  readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),
+  // The body may be one level deeper than a proposed value, because the body contains the value.
+  bodyDepthMax: JSON_DEPTH_MAX + 1,
   bodyBytesMax: BODY_BYTES_MAX,
   routeBytesMax: {
     [OPERATIONS.ask_ticket.http]: TICKET_BODY_BYTES_MAX,

@@ -46,7 +46,6 @@ describe('an HTTP application', () => {
   async function open(accessPolicy: Partial<AccessPolicy> = {}) {
     const app = await createTestApp({
       module: { module: House, controllers: [Room] },
-      readBody: (body) => ({ ok: true, value: JSON.parse(Buffer.from(body).toString()) as unknown }),
       bodyBytesMax: 1_000,
       accessPolicy: { ...OPEN_ACCESS, ...accessPolicy },
       stateHeaders: () => ({ 'X-Node-State': 'fine' }),

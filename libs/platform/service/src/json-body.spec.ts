@@ -30,13 +30,7 @@ describe('the body of an HTTP request', () => {
   beforeAll(async () => {
     app = await createTestApp({
       module: { module: EchoModule, controllers: [Echo] },
-      readBody: (body) => {
-        try {
-          return { ok: true, value: JSON.parse(Buffer.from(body).toString()) as unknown };
-        } catch {
-          return { ok: false, reason: 'not JSON' };
-        }
-      },
+      bodyDepthMax: 2,
       bodyBytesMax: 100,
       accessPolicy: OPEN_ACCESS,
       logger: { error: () => undefined },
@@ -73,6 +67,7 @@ describe('the body of an HTTP request', () => {
 
   it.each([
     ['is empty', '/echo', `${JSON_TYPE}\r\n${sized('')}`, 'MALFORMED_JSON'],
+    ['is nested too deeply', '/echo', `${JSON_TYPE}\r\n${sized('[[[]]]')}`, 'MALFORMED_JSON'],
     ['has no type', '/echo', sized('1'), 'UNSUPPORTED_MEDIA_TYPE'],
     ['has a similar type', '/echo', `${JSON_TYPE}p\r\n${sized('1')}`, 'UNSUPPORTED_MEDIA_TYPE'],
     ['has another type, for an unknown route', '/other', `content-type: text/plain\r\n${sized('1')}`, 'NOT_FOUND'],
@@ -84,7 +79,7 @@ describe('the body of an HTTP request', () => {
   it.each([
     ['announces too many bytes', '/echo', 'content-length: 101\r\n\r\n'],
     ['exceeds the limit in chunks', '/echo', chunked('x'.repeat(60), 'x'.repeat(41))],
-    ['exceeds the limit for an unknown route', '/other', chunked('x'.repeat(101))],
+    ['announces more than 1 MiB for an unknown route', '/other', `content-length: ${2 ** 20 + 1}\r\n\r\n`],
   ])('closes the connection before its end if it %s', async (_, path, rest) => {
     let text = '';
     for await (const chunk of send(path, `${JSON_TYPE}\r\n${rest}`)) text += chunk as string;

@@ -1,30 +1,20 @@
 import { type RawBodyRequest } from '@nestjs/common';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { ApiError } from '@concordat/api';
-import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import { isShallowJson, JSON_DEPTH_MAX } from '@concordat/protocol';
+import { type IncomingHttpHeaders } from 'node:http';
 import { invalidFields } from './parsed';
-
-/** A parsed request body, or the reason why it is invalid. The reason completes the sentence "body is ...". */
-type BodyReading = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: string };
 
 /** How a service reads the bodies of HTTP requests. */
 export interface BodyOptions {
-  /** Parses a body as JSON. It must not throw, however deeply the body is nested. */
-  readonly readBody: (body: Uint8Array) => BodyReading;
+  /** The limit on a body's nesting, which is checked before parsing. The default is `JSON_DEPTH_MAX`. */
+  readonly bodyDepthMax?: number | undefined;
   readonly bodyBytesMax: number;
   /** The limits of the routes that do not use `bodyBytesMax`, by method and path, such as `POST /a/b`. */
   readonly routeBytesMax?: Readonly<Record<string, number>>;
 }
 
-const METHODS_WITH_BODY: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
-const JSON_TYPE = /^\s*application\/json\s*(;|$)/i;
-/** The UTF-8 byte order mark, which some editors put at the start of a file. */
-const BYTE_ORDER_MARK = Buffer.of(0xef, 0xbb, 0xbf);
-
-const tooLarge = (): ApiError => new ApiError(413, 'PAYLOAD_TOO_LARGE', 'Request body is too large');
-
-const notJson = (): ApiError =>
-  new ApiError(415, 'UNSUPPORTED_MEDIA_TYPE', 'the content type must be application/json');
+const decoder = new TextDecoder('utf-8', { fatal: true });
 
 const malformed = (reason: string): ApiError =>
   new ApiError(400, 'MALFORMED_JSON', `body is ${reason}`, [{ field: 'body', message: `is ${reason}` }]);
@@ -35,56 +25,34 @@ const unexpectedBody = (method: string): ApiError =>
 const isEmpty = (headers: IncomingHttpHeaders): boolean =>
   headers['transfer-encoding'] === undefined && (headers['content-length'] ?? '0') === '0';
 
-/** Calls `done` once, with the whole body or with the reason why it stopped reading. */
-function collect(stream: IncomingMessage, bytesMax: number, done: (body: Buffer | ApiError) => void): void {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  const end = (result: Buffer | ApiError): void => {
-    stream.off('data', onData).off('end', onEnd).off('error', onError);
-    done(result);
-  };
-  const onData = (chunk: Buffer): void => {
-    bytes += chunk.length;
-    if (bytes > bytesMax) end(tooLarge());
-    else chunks.push(chunk);
-  };
-  const onEnd = (): void => end(Buffer.concat(chunks));
-  const onError = ({ message }: Error): void => end(new ApiError(400, 'BAD_REQUEST', message));
-  if (Number(stream.headers['content-length']) > bytesMax) done(tooLarge());
-  else stream.on('data', onData).on('end', onEnd).on('error', onError);
+function parseBody(body: Uint8Array, depthMax: number): unknown {
+  if (!isShallowJson(body, depthMax)) throw malformed(`nested more than ${String(depthMax)} levels deep`);
+  try {
+    return JSON.parse(decoder.decode(body));
+  } catch {
+    throw malformed('not JSON text in UTF-8');
+  }
 }
 
 /**
  * Reads JSON bodies, and rejects any other content type with 415. As is usual in Nest, handlers find the unparsed body
- * in `rawBody`. A hook replaces Fastify's parsers, because those call `AsyncResource.bind`. Up to Node.js 24, that
- * function keeps each request in memory until the next full garbage collection.
+ * in `rawBody`.
  */
-export function acceptJsonOnly(adapter: FastifyAdapter, { readBody, bodyBytesMax, routeBytesMax }: BodyOptions): void {
+export function acceptJsonOnly(adapter: FastifyAdapter, options: BodyOptions): void {
+  const { bodyDepthMax = JSON_DEPTH_MAX, bodyBytesMax, routeBytesMax } = options;
   const fastify = adapter.getInstance();
+  fastify.addHook('onRoute', (route) => {
+    route.bodyLimit = routeBytesMax?.[`${String(route.method)} ${route.url}`] ?? bodyBytesMax;
+  });
+  fastify.addHook('preValidation', ({ method, headers }, _reply, done) => {
+    done((method === 'GET' || method === 'HEAD') && !isEmpty(headers) ? unexpectedBody(method) : undefined);
+  });
   fastify.removeAllContentTypeParsers();
-  for (const method of METHODS_WITH_BODY) fastify.addHttpMethod(method, { hasBody: false, overrideExisting: true });
-  fastify.addHook('preValidation', (request, reply, done) => {
-    const { method, headers, raw } = request;
-    const type = headers['content-type'];
-    const take = (body: Buffer | ApiError): ApiError | undefined => {
-      if (body instanceof ApiError) {
-        // The client may still be sending the body.
-        reply.header('connection', 'close');
-        return body;
-      }
-      const text = body.subarray(0, 3).equals(BYTE_ORDER_MARK) ? body.subarray(3) : body;
-      const reading = readBody(text);
-      if (!reading.ok) return malformed(reading.reason);
-      (request as RawBodyRequest<typeof request>).rawBody = text;
-      request.body = reading.value;
-      return undefined;
-    };
-    if (!METHODS_WITH_BODY.has(method)) done(isEmpty(headers) ? undefined : unexpectedBody(method));
-    else if (type === undefined && isEmpty(headers)) done();
-    else if (!JSON_TYPE.test(type ?? '')) done(request.is404 ? undefined : notJson());
-    else {
-      const bytesMax = routeBytesMax?.[`${method} ${request.routeOptions.url ?? ''}`] ?? bodyBytesMax;
-      collect(raw, bytesMax, (body) => done(take(body)));
-    }
+  fastify.addContentTypeParser<Buffer>('application/json', { parseAs: 'buffer' }, (request, body, done) => {
+    // For an unknown route, which anybody may call, Fastify reads up to its default limit of 1 MiB.
+    if (request.is404 && body.length > bodyBytesMax)
+      throw new ApiError(413, 'PAYLOAD_TOO_LARGE', 'Request body is too large');
+    (request as RawBodyRequest<typeof request>).rawBody = body;
+    done(null, parseBody(body, bodyDepthMax));
   });
 }

@@ -33,7 +33,6 @@ describe('graceful HTTP shutdown', () => {
     answers.length = 0;
     app = await createTestApp({
       module: { module: House, controllers: [Slow] },
-      readBody: () => ({ ok: false, reason: 'not asked for' }),
       bodyBytesMax: 1_000,
       logger: { error: () => undefined },
       onFatal: () => undefined,

@@ -12,7 +12,6 @@ describe('the readiness and liveness probes of a guard (monitoring service)', ()
   beforeAll(async () => {
     app = await createTestApp({
       module: controllersModule('security-monitor', BARE_GUARD, () => reasons),
-      readBody: () => ({ ok: false, reason: 'not asked for' }),
       bodyBytesMax: 1_000,
       accessPolicy: { ...OPEN_ACCESS, requestsPerSecond: 1 },
       logger: { error: () => undefined },

@@ -58,7 +58,6 @@ class StoreModule {}
     LoggerModule,
     GuardModule.forRoot({
       service: 'security-monitor',
-      readBody: () => ({ ok: false, reason: 'not JSON' }),
       after: { module: StoreModule, provider: STORE },
     }),
     MetricsModule.forRoot(() => ({ ...BARE_GUARD.metrics, emits: { inc: jest.fn() } })),

@@ -10,7 +10,7 @@ import { HTTP_OPTIONS, type HttpOptions } from '../http-app';
 import { GuardDrain } from './guard-drain';
 
 /** The options of GuardModule. */
-export interface GuardOptions extends Pick<HttpOptions, 'readBody'>, Pick<BusOptions, 'after'> {
+export interface GuardOptions extends Pick<HttpOptions, 'bodyDepthMax'>, Pick<BusOptions, 'after'> {
   readonly service: Service;
 }
 
@@ -34,7 +34,7 @@ const unreadyOf =
 /** Provides what all guards have in common: the bus, the transports of the API, readiness, and the drain. */
 @Module({})
 export class GuardModule {
-  static forRoot({ service, readBody, ...busOptions }: GuardOptions): DynamicModule {
+  static forRoot({ service, bodyDepthMax, ...busOptions }: GuardOptions): DynamicModule {
     return {
       module: GuardModule,
       imports: [
@@ -46,7 +46,7 @@ export class GuardModule {
           provide: HTTP_OPTIONS,
           inject: [NatsBus],
           useFactory: (bus: NatsBus): HttpOptions => ({
-            readBody,
+            bodyDepthMax,
             // Large enough for the largest message in base64url.
             bodyBytesMax: Math.ceil((bus.maxPayloadBytes * 4) / 3) + 1_024,
           }),
