@@ -24,7 +24,7 @@ export async function loadSources(root, bundleName, sources) {
   const bundle = await rolldown({
     input: ENTRY,
     platform: 'node',
-    external: [/^node:/, 'sodium-native', '@chainsafe/blst', 'classic-level', 'nats', 'zod', /^@nestjs\//],
+    external: [/^node:/, 'sodium-native', '@chainsafe/blst', 'classic-level', 'nats', 'pg', 'zod', /^@nestjs\//],
     tsconfig: join(root, 'tsconfig.check.json'),
     transform: { target: 'node26' },
     logLevel: 'silent',

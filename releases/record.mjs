@@ -1,16 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -20,6 +10,7 @@ import { until } from '../tools/testing/until.mjs';
 import { RELEASES } from './build.mjs';
 import { recordAppVersions } from './record/app-versions.mjs';
 import { recordAuditedTickets } from './record/audited-tickets.mjs';
+import { cleanUp } from './record/clean-up.mjs';
 import { recordClients } from './record/clients.mjs';
 import { recordEndedAccess } from './record/ended-access.mjs';
 import { recordKeyRecord } from './record/key-record.mjs';
@@ -103,25 +94,6 @@ async function decisionsAt(url) {
     cursor = page.next_cursor === null ? undefined : `&cursor=${page.next_cursor}`;
   }
   return decisions.reverse();
-}
-
-/**
- * The diagnostic logs of the processes and of LevelDB, and the bank's payments, are not part of the stored data. A
- * .gitignore would keep the recording out of git.
- */
-const UNRECORDED =
-  /^(\.gitignore|LOG(\.old)?|payments\.txt|(node-\d+|member|nats.*|validator|orchestrator|security-monitor|memory-logger)\.log)$/;
-
-/** Deletes the command's code caches and the unrecorded files. Throws if another file contains one of `paths`. */
-function cleanUp(folder, paths) {
-  for (const cache of ['.cache', 'home/.cache']) rmSync(join(folder, cache), { recursive: true, force: true });
-  const files = readdirSync(folder, { withFileTypes: true, recursive: true }).filter((entry) => entry.isFile());
-  for (const { name, parentPath } of files) {
-    const file = join(parentPath, name);
-    if (UNRECORDED.test(name)) rmSync(file);
-    else if (paths.some((path) => readFileSync(file).includes(path)))
-      throw new Error(`${file} contains a path of this machine, so the recording would not work on another one`);
-  }
 }
 
 async function recordSwarm({ protocol }, code, folder, engine) {

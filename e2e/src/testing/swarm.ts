@@ -1,14 +1,25 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { blsKeyOf, createKeyFile, nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
+import { blsKeyOf, createKeyFile, nativeHash, readKeyFile, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { appoint, type GuardRole, type KeySigner } from '@concordat/guards';
 import { findNatsServer, startNatsServer, type NatsServer } from '@concordat/nats';
 import {
   createEpochTable,
   digest,
+  genesisFromJson,
   genesisToJson,
   nodeId,
   PROTOCOL_VERSION,
@@ -328,6 +339,23 @@ export class Swarm {
     } catch (error) {
       await swarm.stop();
       throw error;
+    }
+    return swarm;
+  }
+
+  /**
+   * Takes over a directory with the layout of `concordat up`, and starts a broker for it. Does not start the members.
+   * `stop` deletes the directory.
+   */
+  static async open(folder: string, environment: Readonly<Record<string, string>> = {}): Promise<Swarm> {
+    const genesis = genesisFromJson(JSON.parse(readFileSync(join(folder, 'genesis.json'), 'utf8')));
+    const operator = readKeyFile(join(folder, 'operator.json'));
+    const nats = await startNatsServer({ binary: natsServerBinary() });
+    const swarm = new Swarm(folder, genesis, nats, operator, environment, GENEROUS_TIMEOUTS);
+    const names = readdirSync(folder).filter((name) => /^node-\d+$/.test(name));
+    for (const name of names.sort()) {
+      const isFounder = genesis.table.members.some((member) => member.nodeId === name);
+      await swarm.make(name, { NATS_URL: nats.url, JOIN: String(!isFounder) });
     }
     return swarm;
   }
