@@ -89,11 +89,11 @@ export const EARLIER_REJECTIONS = [
   ]),
   ...killedIn('client/tickets/earlier-rejections', [
     [
-      'rejection-list-hides-its-limit',
-      'A client that has not listed all tickets says that rejections may be missing.',
-      'client/tickets/earlier-rejections',
-      'isAll: before === null',
-      'isAll: true',
+      'missing-index-shows-no-rejections',
+      'While members have no complete index, a client says that rejections may be missing.',
+      'client/tickets/swarm-tickets',
+      '?? NOT_SEARCHED',
+      '?? { ...NOT_SEARCHED, complete: true }',
     ],
   ]),
   ...killedIn(CLI, [

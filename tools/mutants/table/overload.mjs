@@ -39,14 +39,14 @@ export const OVERLOAD = [
     name: 'client-orders-refused-read',
     section: '14.10',
     rule: 'A client orders no read because a member is overloaded.',
-    patches: [patch(READER, 'if (mayBeOverload(thrown)) throw thrown;', '')],
+    patches: [patch(READER, 'mayBeOverload(thrown) || ', '')],
     killers: [test(QUEUE)],
   },
   {
     name: 'one-address-forces-ordered-reads',
     section: '14.10',
     rule: 'One address cannot make a client order its reads.',
-    patches: [patch(READER, 'unsupported.length >= (link.size ?? 1)', 'true')],
+    patches: [patch(READER, ' || isRejected(thrown)', '')],
     killers: [test(QUEUE)],
   },
 ];

@@ -5,7 +5,7 @@ import { UnsignedChannel } from '../state/unsigned-channel';
 import { SwarmClient } from '../swarm/swarm-client';
 import { linkWithApp } from '../testing/app-scene';
 import { settled } from '../testing/fake-time';
-import { linkOfProtocol, OPERATOR, type StateLink } from '../testing/state-link';
+import { OPERATOR, type StateLink } from '../testing/state-link';
 import type { SwarmApp } from './types';
 
 const CODE = `export const calls = { add(_, { store }) { store.put('n', (store.get('n') ?? 0) + 1); return store.get('n'); } };`;
@@ -18,7 +18,7 @@ const add = (): Promise<unknown> => settled(app.call('add', {}, KEYED));
 
 beforeEach(() => {
   jest.useFakeTimers();
-  link = linkWithApp(CODE, 5);
+  link = linkWithApp(CODE);
   app = link.client(OPERATOR.privateKey).app('test');
 });
 afterEach(() => {
@@ -62,11 +62,6 @@ describe('a signed call with an idempotency key', () => {
   it('is rejected if the option is misspelled', async () => {
     const options = { timeoutMs: 5000, idempotency_key: 'k' };
     await expect(settled(app.call('add', {}, options))).rejects.toThrow(/^idempotency_key: .*idempotencyKey/);
-  });
-
-  it('names the required protocol in an older swarm', async () => {
-    app = linkOfProtocol(4).client(OPERATOR.privateKey).app('test');
-    await expect(add()).rejects.toThrow('idempotency keys require protocol 5, but this swarm uses protocol 4');
   });
 });
 

@@ -1,13 +1,11 @@
 import { callLimitsOf, type Channel, order, type Outcome } from '../state/channel';
 import { type CallLimits, leftMs } from '../state/members';
-import { checkProtocol } from '../state/protocol-check';
 import { checkedRequest, hasCode, invalid, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { isTemporary, reasonsOf } from '../swarm/errors';
 import { pause, PAUSE_MS } from '../swarm/waiting';
 import type { TicketParts } from '../tickets/ticket-parts';
 
-const IDEMPOTENCY_KEYS = { feature: 'idempotencyKeys', text: 'idempotency keys require' } as const;
 const ATTEMPT_MS_MIN = 1000;
 
 /** An unsigned write waits at one member, so it leaves time for another. A signed one fails over by itself. */
@@ -50,7 +48,6 @@ export async function callWithKey(
       'idempotencyKey',
       'requires a stored signing key, because the next connection would execute the call again. Pass `keyFile` or `privateKey` to `connect`, or a `context` that has a key. `concordat setup key FILE` creates a key file',
     );
-  await checkProtocol(parts, IDEMPOTENCY_KEYS, options);
   const limits = callLimitsOf(options, channel);
   if (channel.id === undefined) await checkOneParty(channel, limits);
   let doubt: unknown;

@@ -5,7 +5,7 @@ import { UnreachableError } from '../swarm/errors';
 import { SwarmClient } from '../swarm/swarm-client';
 import { linkWithApp } from '../testing/app-scene';
 import { settled } from '../testing/fake-time';
-import { linkOfProtocol, OPERATOR, type StateLink } from '../testing/state-link';
+import { OPERATOR, type StateLink } from '../testing/state-link';
 import type { SwarmApp } from './types';
 
 const CODE = `
@@ -133,14 +133,4 @@ describe('swarm.apps', () => {
     expect(change).toEqual({ kind: 'state', request: { op: 'remove_app', app: 'test' } });
     expect(link.executed).toEqual([]);
   });
-});
-
-it.each<[string, (old: SwarmClient) => Promise<unknown>]>([
-  ['deploy', (old) => old.apps.deploy('test', CODE, { callers: 'anybody' })],
-  ['call', (old) => old.app('test').call('add')],
-  ['query', (old) => old.app('test').query('total')],
-  ['watch', (old) => old.app('test').watch().next()],
-])('%s names the required protocol in an older swarm', async (_, use) => {
-  const using = use(linkOfProtocol(3).client());
-  await expect(settled(using)).rejects.toThrow('applications require protocol 4, but this swarm uses protocol 3');
 });

@@ -1,14 +1,12 @@
 import { unlessThrown } from '@concordat/protocol';
 import { appPrefix, type Change } from '@concordat/shared-state';
 import { checkOptions } from '../options/check-options';
-import { checkProtocol } from '../state/protocol-check';
+import { order } from '../state/channel';
 import { checkedRequest } from '../state/state-error';
 import type { SwarmState } from '../state/swarm-state';
-import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
 import { appFunctions } from './app-functions';
 import { callWithKey } from './keyed-call';
-import { APPLICATIONS, orderOnApps } from './swarm-apps';
 import type { AppChange, AppModule, SwarmApp } from './types';
 
 /** Returns undefined for a value that is not JSON, which an operator can write while the name is not deployed. */
@@ -25,10 +23,7 @@ export function createApp<Module extends AppModule>(
   state: SwarmState,
   app: string,
 ): SwarmApp<Module> {
-  async function* converted(changes: AsyncIterable<Change>, options: CallOptions): ReturnType<SwarmApp['watch']> {
-    await checkProtocol(parts, APPLICATIONS, options).catch((thrown: unknown) => {
-      if (options.signal?.aborted !== true && !parts.closed.aborted) throw thrown;
-    });
+  async function* converted(changes: AsyncIterable<Change>): ReturnType<SwarmApp['watch']> {
     for await (const change of changes) {
       const appChange = appChangeOf(app, change);
       if (appChange !== undefined) yield appChange;
@@ -38,14 +33,14 @@ export function createApp<Module extends AppModule>(
   return {
     ...appFunctions<Module>(app, 'app', (request, options) =>
       request.idempotency_key === undefined
-        ? orderOnApps(parts, request, options)
+        ? order(parts.channel, request, options)
         : callWithKey(parts, request, options),
     ),
     watch(prefix = '', options = {}, ...surplus: []) {
       checkOptions('app.watch', options, surplus);
       const { after, exact, timeoutMs, signal } = options;
       checkedRequest(exact === true ? { op: 'get', key: prefix } : { op: 'list', prefix });
-      return converted(state.watch(appPrefix(app) + prefix, { after, exact, timeoutMs, signal }), options);
+      return converted(state.watch(appPrefix(app) + prefix, { after, exact, timeoutMs, signal }));
     },
   };
 }

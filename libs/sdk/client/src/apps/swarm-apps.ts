@@ -1,47 +1,19 @@
-import { utf8Length } from '@concordat/protocol';
-import {
-  APP_BOUNDS,
-  type AppDetails,
-  type AppSummary,
-  type RestorePage,
-  type StateOperationName,
-} from '@concordat/shared-state';
+import { APP_BOUNDS, type AppDetails, type AppSummary, type RestorePage } from '@concordat/shared-state';
 import { checkOptions } from '../options/check-options';
-import { callOptionsOf, order, type Outcome } from '../state/channel';
-import { checkProtocol, type RequestParts, type Requirement } from '../state/protocol-check';
+import { callOptionsOf, type Channel, order } from '../state/channel';
 import { StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { DeployOptions } from './types';
 
-export const APPLICATIONS: Requirement = { feature: 'applications', text: 'applications require' };
-const APP_REPAIRS: Requirement = {
-  feature: 'appRepairs',
-  text: 'rolling back, pausing and restoring an application require',
-};
-const SANDBOX_VERSIONS: Requirement = { feature: 'sandboxVersions', text: 'the option `sandbox` requires' };
-const LARGE_CODE: Requirement = { feature: 'largeCode', text: 'more than 128 KiB of code requires' };
-
-/** Executes an operation on applications, if the swarm's protocol has them. */
-export async function orderOnApps<Op extends StateOperationName>(
-  parts: RequestParts,
-  request: { readonly op: Op } & Readonly<Record<string, unknown>>,
-  options: CallOptions,
-  feature = APPLICATIONS,
-): Promise<Outcome<Op>> {
-  await checkProtocol(parts, feature, options);
-  return order(parts.channel, request, options);
-}
-
 /**
- * The deployed applications, available as `swarm.apps`. They need protocol 4, and the writes need the genesis and an
- * operator key. With an operator threshold, a write counts as one approval, and rejects with `APPROVALS_PENDING` until
- * the change has enough.
+ * The deployed applications, available as `swarm.apps`. The writes need the genesis and an operator key. With an
+ * operator threshold, a write counts as one approval, and rejects with `APPROVALS_PENDING` until the change has enough.
  *
  * @example
  * await swarm.apps.deploy('echo', 'export const queries = { echo: (input) => input };', { callers: 'anybody' });
  */
 export class SwarmApps {
-  constructor(private readonly parts: RequestParts) {}
+  constructor(private readonly channel: Pick<Channel, 'execute' | 'timeoutMs'>) {}
 
   /**
    * Deploys the text of one ES module, or replaces an application's code and terms. Its data stays. Rejects with
@@ -51,14 +23,10 @@ export class SwarmApps {
     checkOptions('apps.deploy', options, surplus);
     // If a JavaScript program omits the options, the error names the missing `callers`.
     const { callers, readers, quotaBytes, sandbox, lonePause, ...limits } = { ...options };
-    if (typeof code === 'string' && utf8Length(code) > APP_BOUNDS.codeBytes)
-      await checkProtocol(this.parts, LARGE_CODE, limits);
-    if (sandbox !== undefined) await checkProtocol(this.parts, SANDBOX_VERSIONS, limits);
     const request = { op: 'deploy_app', app: name, code, callers, readers, quota_bytes: quotaBytes, sandbox } as const;
     const pauseTerm = lonePause === false ? undefined : lonePause;
-    if (pauseTerm !== undefined) await checkProtocol(this.parts, APP_REPAIRS, limits);
     if (quotaBytes === undefined || lonePause === undefined) await this.refuseWeakening(name, { ...options });
-    return (await orderOnApps(this.parts, { ...request, lone_pause: pauseTerm }, limits)).app;
+    return (await order(this.channel, { ...request, lone_pause: pauseTerm }, limits)).app;
   }
 
   private async refuseWeakening(name: string, options: DeployOptions): Promise<void> {
@@ -81,29 +49,29 @@ export class SwarmApps {
 
   /**
    * Deploys the previous code again, in its version of the sandbox. The terms and the data stay. Rejects with `CONFLICT`
-   * if there is no previous code, as after a rollback. Requires protocol 5.
+   * if there is no previous code, as after a rollback.
    */
   async rollback(name: string, options: CallOptions = {}, ...surplus: []): Promise<AppSummary> {
     checkOptions('apps.rollback', options, surplus);
     const { version, sha256 } = await this.get(name, { ...options, previous: true });
-    return (await orderOnApps(this.parts, { op: 'rollback_app', app: name, version, sha256 }, options)).app;
+    return (await order(this.channel, { op: 'rollback_app', app: name, version, sha256 }, options)).app;
   }
 
-  /** Makes calls fail with `HALTED`. One operator suffices if the terms have `lonePause`. Requires protocol 5. */
+  /** Makes calls fail with `HALTED`. One operator suffices if the terms have `lonePause`. */
   async pause(name: string, options: CallOptions = {}, ...surplus: []): Promise<AppSummary> {
     checkOptions('apps.pause', options, surplus);
-    return (await orderOnApps(this.parts, { op: 'pause_app', app: name }, options, APP_REPAIRS)).app;
+    return (await order(this.channel, { op: 'pause_app', app: name }, options)).app;
   }
 
-  /** Ends a pause. Requires protocol 5. */
+  /** Ends a pause. */
   async resume(name: string, options: CallOptions = {}, ...surplus: []): Promise<AppSummary> {
     checkOptions('apps.resume', options, surplus);
-    return (await orderOnApps(this.parts, { op: 'resume_app', app: name }, options, APP_REPAIRS)).app;
+    return (await order(this.channel, { op: 'resume_app', app: name }, options)).app;
   }
 
   /** For `concordat app restore` only. This is not public API. Resolves with the digest of the next page, or null. */
   async sendPage(name: string, page: RestorePage, options: CallOptions): Promise<string | null> {
-    return (await orderOnApps(this.parts, { op: 'restore_app_page', app: name, ...page }, options)).next;
+    return (await order(this.channel, { op: 'restore_app_page', app: name, ...page }, options)).next;
   }
 
   /**
@@ -112,10 +80,10 @@ export class SwarmApps {
    */
   async remove(name: string, options: CallOptions = {}, ...surplus: []): Promise<void> {
     checkOptions('apps.remove', options, surplus);
-    let { more } = await orderOnApps(this.parts, { op: 'remove_app', app: name }, options);
+    let { more } = await order(this.channel, { op: 'remove_app', app: name }, options);
     while (more) {
       // Every write continues the deletion, and this write has no other effect.
-      await order(this.parts.channel, { op: 'renew', leases: [] }, options);
+      await order(this.channel, { op: 'renew', leases: [] }, options);
       more = (await this.list(callOptionsOf(options))).some((app) => app.name === name && app.status === 'removed');
     }
   }
@@ -123,7 +91,7 @@ export class SwarmApps {
   /** Lists the applications, sorted by name. */
   async list(options: CallOptions = {}, ...surplus: []): Promise<readonly AppSummary[]> {
     checkOptions('apps.list', options, surplus);
-    return (await orderOnApps(this.parts, { op: 'list_apps' }, options)).apps;
+    return (await order(this.channel, { op: 'list_apps' }, options)).apps;
   }
 
   /**
@@ -137,7 +105,6 @@ export class SwarmApps {
   ): Promise<AppDetails> {
     checkOptions('apps.get', options, surplus);
     const { previous, ...limits } = options;
-    const feature = previous === undefined ? APPLICATIONS : APP_REPAIRS;
-    return (await orderOnApps(this.parts, { op: 'get_app', app: name, previous }, limits, feature)).app;
+    return (await order(this.channel, { op: 'get_app', app: name, previous }, limits)).app;
   }
 }

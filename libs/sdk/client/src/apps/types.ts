@@ -64,8 +64,8 @@ type OutputOf<F> = F extends (...args: never) => infer Result ? AppOutput<Result
 export interface AppCallOptions extends CallOptions {
   /**
    * Names the call, in 1 to 512 bytes. For 24 hours, a repeat by the same client returns the first result, so the client
-   * retries by itself until the timeout. Another function or input gives `KEY_REUSED`. Requires protocol 5,
-   * and a stored signing key unless the client is `unverified`.
+   * retries by itself until the timeout. Another function or input gives `KEY_REUSED`. Requires a stored signing key,
+   * unless the client is `unverified`.
    */
   readonly idempotencyKey?: string | undefined;
 }
@@ -144,8 +144,8 @@ export interface DeployOptions extends CallOptions {
   readonly readers?: AppClients | undefined;
   /** The maximum stored size of the data. Default: 16 MiB. */
   readonly quotaBytes?: number | undefined;
-  /** Lets one operator pause the application alone. Requires protocol 5. Default: false. */
+  /** Lets one operator pause the application alone. Default: false. */
   readonly lonePause?: boolean | undefined;
-  /** The version of the sandbox. Requires protocol 5. Default: unchanged, or 2 for a new application. */
+  /** The version of the sandbox. Default: unchanged, or 2 for a new application. */
   readonly sandbox?: 1 | 2 | undefined;
 }

@@ -33,7 +33,7 @@ export function captureWrite(parts: TicketParts, call: StateCall): Promise<State
       state: new SwarmState(channel),
       tickets: new SwarmTickets(captured),
       clients: new SwarmClients(captured),
-      apps: new SwarmApps(captured),
+      apps: new SwarmApps(channel),
     }).then(() => reject(new TypeError('the call made no write')), reject);
   });
 }

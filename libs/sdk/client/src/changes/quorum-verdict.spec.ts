@@ -7,7 +7,7 @@ const RESPONSES = {
   refuses: () => Promise.resolve({ loses_quorum: true, warning: 'no quorum' }),
   malformed: () => Promise.resolve({ loses_quorum: true }),
   down: () => Promise.reject(new Error('no response')),
-  old: () => Promise.reject(new RefusedRequest(404, 'NOT_FOUND', 'no such route')),
+  unknown: () => Promise.reject(new RefusedRequest(404, 'NOT_FOUND', 'no such route')),
   silent: () => new Promise(() => undefined),
 };
 type Member = keyof typeof RESPONSES;
@@ -18,8 +18,7 @@ it.each<[readonly Member[], Member]>([
   [['refuses', 'passes', 'passes', 'passes'], 'passes'],
   [['refuses', 'passes', 'down', 'down'], 'passes'],
   [['passes', 'refuses', 'refuses', 'down'], 'refuses'],
-  [['old', 'old', 'old', 'refuses'], 'refuses'],
-  [['old', 'old', 'old', 'down'], 'passes'],
+  [['unknown', 'unknown', 'unknown', 'refuses'], 'refuses'],
   [['passes', 'warns', 'warns', 'down'], 'warns'],
   [['malformed', 'malformed', 'passes'], 'passes'],
   [['silent', 'passes', 'passes', 'passes'], 'passes'],
@@ -28,6 +27,6 @@ it.each<[readonly Member[], Member]>([
   expect(await verdictOf(members)).toEqual(await RESPONSES[expected]());
 });
 
-it('fails if no member has checked the change, although none is of an older release', async () => {
-  await expect(verdictOf(['down', 'malformed'])).rejects.toThrow('no response');
+it('fails if no member has checked the change', async () => {
+  await expect(verdictOf(['down', 'malformed', 'unknown'])).rejects.toThrow('no response');
 });

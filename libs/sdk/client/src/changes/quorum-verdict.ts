@@ -1,12 +1,7 @@
 import type { AnswerOf } from '@concordat/api';
-import { RefusedRequest } from '../ask-members';
 
 /** What members say of the quorum after a change. A change that loses the quorum always has a warning. */
 export type QuorumVerdict = Pick<AnswerOf<'check_change'>, 'loses_quorum' | 'warning'>;
-
-const UNCHECKED: QuorumVerdict = { loses_quorum: false, warning: null };
-/** The statuses with which members before 0.6.0 reject `check_change`, over NATS and over HTTP. */
-const UNKNOWN_OPERATION: ReadonlySet<number> = new Set([400, 404]);
 
 function verdictIn(answer: unknown): QuorumVerdict {
   const { loses_quorum: losesQuorum, warning } = Object(answer) as Readonly<Record<string, unknown>>;
@@ -15,15 +10,10 @@ function verdictIn(answer: unknown): QuorumVerdict {
   return { loses_quorum: losesQuorum, warning };
 }
 
-function isUnknownOperation(failure: unknown): boolean {
-  if (failure instanceof RefusedRequest) return UNKNOWN_OPERATION.has(failure.status);
-  return failure instanceof Error && isUnknownOperation(failure.cause);
-}
-
 /**
  * Combines the responses of several members to `check_change` (Spec §7.14). The majority decides, and a tie lets the change
  * pass, so that a faulty member cannot block its own removal. If no member has a verdict, this rejects with the first
- * failure, unless a member's release has no such check.
+ * failure.
  */
 export function majorityVerdict(responses: readonly Promise<unknown>[]): Promise<QuorumVerdict> {
   const refusing: QuorumVerdict[] = [];
@@ -38,7 +28,7 @@ export function majorityVerdict(responses: readonly Promise<unknown>[]): Promise
     };
     void Promise.allSettled(responses.map(count)).then((outcomes) => {
       const failures = outcomes.flatMap((each) => (each.status === 'rejected' ? (each.reason as Error) : []));
-      const verdict = current() ?? (failures.some(isUnknownOperation) ? UNCHECKED : undefined);
+      const verdict = current();
       if (verdict === undefined) reject(failures[0] ?? new RangeError('there is no member to ask'));
       else resolve(verdict);
     });

@@ -15,7 +15,6 @@ import {
 import { checkOptions, checkSurplus } from '../options/check-options';
 import { callLimitsOf, callOptionsOf, order } from '../state/channel';
 import { type CallLimits, leftMs } from '../state/members';
-import { checkProtocol } from '../state/protocol-check';
 import { checkedRequest, checkRevision, invalid, StateError } from '../state/state-error';
 import type { CallOptions, WatchOptions } from '../state/types';
 import { changesAfter } from '../state/watch';
@@ -60,7 +59,7 @@ const LIFE_MS_MAX = CHANGE_BOUNDS.lifeMsMax - DAY_MS;
 const NO_CHANGE = '0'.repeat(64);
 
 /**
- * The changes that several operators must approve. They need protocol 3, and all methods except `list` and `watch` need the genesis.
+ * The changes that several operators must approve. All methods except `list` and `watch` need the genesis.
  *
  * Calls such as `tickets.setPolicy` approve their own request when necessary, and reject with `APPROVALS_PENDING` until
  * enough operators have made the same call.
@@ -75,7 +74,6 @@ export class SwarmChanges {
   /** Lists the operators and all pending changes. */
   async list(options: CallOptions = {}, ...surplus: []): Promise<ChangeList> {
     checkOptions('changes.list', options, surplus);
-    await this.checkProtocol(options);
     const changes: PendingChange[] = [];
     for (;;) {
       const page = await order(this.parts.channel, { op: 'list_changes', after: changes.at(-1)?.id }, options);
@@ -95,7 +93,6 @@ export class SwarmChanges {
     readonly applied: AppliedChange | null;
   }> {
     checkOptions('changes.get', options, surplus);
-    await this.checkProtocol(options);
     return order(this.parts.channel, { op: 'get_change', id }, options);
   }
 
@@ -141,7 +138,6 @@ export class SwarmChanges {
   /** Submits an approval that any operator or member has signed, and checks it like `approve`. Repeating is safe. */
   async submit(approval: ChangeApproval, options: ForceOptions = {}, ...surplus: []): Promise<ApprovalOutcome> {
     checkOptions('changes.submit', options, surplus);
-    await this.checkProtocol(options);
     const { change } = checkedRequest({ ...approval, op: 'approve_change' }) as ChangeApproval;
     const limits = callLimitsOf(options, this.parts.channel);
     const warning = isTableChange(change) ? await this.checkQuorum(change, options.force === true, limits) : null;
@@ -164,14 +160,12 @@ export class SwarmChanges {
   /** Submits a withdrawal that any operator or member has signed. Resolves like `withdraw`. */
   async submitWithdrawal(withdrawal: ChangeWithdrawal, options: CallOptions = {}, ...surplus: []): Promise<boolean> {
     checkOptions('changes.submitWithdrawal', options, surplus);
-    await this.checkProtocol(options);
     return (await order(this.parts.channel, { ...withdrawal, op: 'withdraw_change' }, options)).withdrawn;
   }
 
   /** Yields the changes as they are applied. */
   async *watch(options: Omit<WatchOptions, 'of' | 'exact'> = {}, ...surplus: []): AsyncGenerator<WatchedChange, void> {
     checkOptions('changes.watch', options, surplus);
-    await this.checkProtocol(options);
     const { channel, closed } = this.parts;
     checkRevision('after', options.after);
     const after = options.after ?? (await order(channel, { op: 'tick' }, options)).revision;
@@ -196,10 +190,5 @@ export class SwarmChanges {
     if (trust === undefined)
       throw new TypeError("approving a change requires the genesis of the swarm and an operator's key");
     return trust;
-  }
-
-  private checkProtocol(options: CallOptions): Promise<void> {
-    const text = 'changes by several operators require';
-    return checkProtocol(this.parts, { feature: 'pendingChanges', text }, options);
   }
 }

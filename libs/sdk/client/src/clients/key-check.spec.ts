@@ -1,12 +1,10 @@
 import { nativeHash, signatureSuite } from '@concordat/crypto';
-import { clientId, PROTOCOL_VERSION, toBase64Url } from '@concordat/protocol';
+import { clientId, toBase64Url } from '@concordat/protocol';
 import { admissionBytes } from '@concordat/shared-state';
 import type { SwarmClient } from '../swarm/swarm-client';
-import { EpochHistory } from '../testing/epoch-history';
-import { OPERATOR, requestsIn, StateLink } from '../testing/state-link';
+import { HISTORY, OPERATOR, requestsIn, StateLink } from '../testing/state-link';
 
 const suite = signatureSuite('ed25519');
-const HISTORY = new EpochHistory('a', PROTOCOL_VERSION);
 const OLD = suite.generate();
 const NEW = suite.generate();
 const ID = clientId(nativeHash, OLD.publicKey);
@@ -26,7 +24,7 @@ const replace = (): Promise<unknown> =>
 const operationsAsked = (): string[][] => link.asked.map(({ question }) => requestsIn(question).map(({ op }) => op));
 
 beforeEach(() => {
-  link = new StateLink(PROTOCOL_VERSION, HISTORY);
+  link = new StateLink();
   link.answersUnordered = true;
   clients = [];
   const proof = toBase64Url(suite.sign(OLD.privateKey, admissionBytes(HISTORY.swarmId, 'n0', 'payer')));

@@ -1,10 +1,7 @@
-import { supports } from '@concordat/protocol';
 import { type AtRevision, isUnorderedRead, type StateOperation } from '@concordat/shared-state';
 import type { Outcome } from '../state/channel';
 import type { CallLimits } from '../state/members';
 import { StateError } from '../state/state-error';
-import type { EpochConfirmer } from '../swarm/epoch-confirmer';
-import type { Proofs } from '../swarm/proofs';
 import { unlessAborted } from '../swarm/waiting';
 
 /** The dependencies of a KeyCheck. */
@@ -13,8 +10,6 @@ interface KeyCheckParts {
   readonly keyId: string;
   /** The id that the client takes for its own. */
   readonly id: string;
-  readonly confirmer: Pick<EpochConfirmer, 'isPrepared' | 'prepare'>;
-  readonly proofs: Pick<Proofs, 'epochs'>;
   readonly execute: (operation: StateOperation, limits: CallLimits) => Promise<AtRevision>;
 }
 
@@ -34,18 +29,9 @@ export class KeyCheck {
   constructor(private readonly parts: KeyCheckParts) {}
 
   execute(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
-    const { confirmer, execute, id, keyId } = this.parts;
-    if (this.isConfirmed) return execute(operation, limits);
-    if (id !== keyId) return this.executeChecked(operation, limits);
-    if (!ACTION_STEPS.has(operation.op)) return execute(operation, limits);
-    const send = (): Promise<AtRevision> =>
-      this.canReplace ? this.executeChecked(operation, limits) : execute(operation, limits);
-    // A new client learns of a protocol upgrade only in `prepare`.
-    return this.canReplace || confirmer.isPrepared ? send() : confirmer.prepare(limits).then(send);
-  }
-
-  private get canReplace(): boolean {
-    return supports(this.parts.proofs.epochs.newest.table, 'keyReplacement');
+    const { execute, id, keyId } = this.parts;
+    const isDue = !this.isConfirmed && (id !== keyId || ACTION_STEPS.has(operation.op));
+    return isDue ? this.executeChecked(operation, limits) : execute(operation, limits);
   }
 
   private async executeChecked(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {

@@ -1,10 +1,9 @@
-import { swarmId, toBase64Url } from '@concordat/protocol';
+import { supports, swarmId, toBase64Url } from '@concordat/protocol';
 import {
   type AccessRules,
   type AdmitClient,
   type AdmittedClient,
   CLIENT_BOUNDS,
-  type ClientOutcomes,
   type Freed,
   type QuotaReport,
   replacementBytes,
@@ -12,19 +11,10 @@ import {
   type SetShare,
 } from '@concordat/shared-state';
 import { checkObject, checkOptions, checkSurplus } from '../options/check-options';
-import { callOptionsOf, order, type Outcome } from '../state/channel';
-import { checkProtocol, hasFeature, type Requirement } from '../state/protocol-check';
+import { callOptionsOf, EPOCH_READ, order } from '../state/channel';
 import { StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { TicketParts } from '../tickets/ticket-parts';
-
-const FEATURE: Requirement = { feature: 'admittedClients', text: 'admitted clients and quotas require' };
-const OWNERSHIP: Requirement = { feature: 'ownershipByParty', text: 'ownership by party requires' };
-const INVITATIONS: Requirement = {
-  feature: 'withdrawableInvitations',
-  text: 'invitations that can be withdrawn require',
-};
-const REPLACEMENT: Requirement = { feature: 'keyReplacement', text: 'replaced keys require' };
 
 /** A client's new public key, and that key's signature over the swarm and the client's id. Both are in base64url. */
 export interface NewClientKey {
@@ -33,9 +23,9 @@ export interface NewClientKey {
 }
 
 /**
- * The clients that the parties have admitted, and their quotas, available as `swarm.clients`. They need protocol 4, and
- * the writes need the genesis. With an operator threshold, an operator's write counts as one approval, and rejects with
- * `APPROVALS_PENDING` until the change has enough.
+ * The clients that the parties have admitted, and their quotas, available as `swarm.clients`. The writes need the
+ * genesis. With an operator threshold, an operator's write counts as one approval, and rejects with `APPROVALS_PENDING`
+ * until the change has enough.
  *
  * @example
  * const approver = await swarm.clients.get('acme/alice');
@@ -70,7 +60,7 @@ export class SwarmClients {
     const found: (AdmittedClient | null)[] = [];
     for (let start = 0; start < clients.length; start += CLIENT_BOUNDS.listed) {
       const page = clients.slice(start, start + CLIENT_BOUNDS.listed);
-      found.push(...(await this.order({ op: 'get_clients', clients: page }, options)).clients);
+      found.push(...(await order(this.parts.channel, { op: 'get_clients', clients: page }, options)).clients);
     }
     return found;
   }
@@ -87,7 +77,7 @@ export class SwarmClients {
     const clients: AdmittedClient[] = [];
     let after: string | undefined;
     do {
-      const page = await this.order({ op: 'list_clients', party, after }, options);
+      const page = await order(this.parts.channel, { op: 'list_clients', party, after }, options);
       clients.push(...page.clients);
       after = page.next ?? undefined;
     } while (after !== undefined);
@@ -102,20 +92,19 @@ export class SwarmClients {
   ): Promise<AccessRules & { readonly quotas: readonly QuotaReport[]; readonly revision: number }> {
     checkOptions('clients.quotas', options, surplus);
     checkOptions('the filter of clients.quotas', filter);
-    return this.order({ op: 'get_quotas', client: filter.client }, options);
+    return order(this.parts.channel, { op: 'get_quotas', client: filter.client }, options);
   }
 
   /** Admits a client, or replaces its role, quota and expiry. Requires the key of the party's member. */
   async admit(admission: Omit<AdmitClient, 'op'>, options: CallOptions = {}, ...surplus: []): Promise<AdmittedClient> {
     checkOptions('clients.admit', options, surplus);
-    return (await this.order({ ...admission, op: 'admit_client' }, options)).client;
+    return (await order(this.parts.channel, { ...admission, op: 'admit_client' }, options)).client;
   }
 
-  /** Records an invitation, and resolves with its `invited_at`. Requires the key of the party's member, and protocol 5. */
+  /** Records an invitation, and resolves with its `invited_at`. Requires the key of the party's member. */
   async invite(party: string, person: string, options: CallOptions = {}, ...surplus: []): Promise<number> {
     checkOptions('clients.invite', options, surplus);
-    await checkProtocol(this.parts, INVITATIONS, options);
-    return (await this.order({ op: 'invite_person', party, person }, options)).invited_at;
+    return (await order(this.parts.channel, { op: 'invite_person', party, person }, options)).invited_at;
   }
 
   /** Ends all open invitations of a person. Resolves with false if `invite` has never named her. Requires the same key. */
@@ -126,14 +115,13 @@ export class SwarmClients {
     ...surplus: []
   ): Promise<boolean> {
     checkOptions('clients.withdrawInvitations', options, surplus);
-    await checkProtocol(this.parts, INVITATIONS, options);
-    return (await this.order({ op: 'withdraw_invitations', party, person }, options)).was_invited;
+    return (await order(this.parts.channel, { op: 'withdraw_invitations', party, person }, options)).was_invited;
   }
 
   /** Revokes a client's key permanently. Requires the key of its party's member, or an operator key. */
   async revoke(id: string, options: CallOptions = {}, ...surplus: []): Promise<AdmittedClient> {
     checkOptions('clients.revoke', options, surplus);
-    return (await this.order({ op: 'revoke_client', id }, options)).client;
+    return (await order(this.parts.channel, { op: 'revoke_client', id }, options)).client;
   }
 
   /**
@@ -151,7 +139,7 @@ export class SwarmClients {
 
   /**
    * Gives a client a new key, and revokes its old one. The client keeps its id, and with it all its rights and items. A
-   * revoked client is admitted again. Requires an operator key and protocol 5.
+   * revoked client is admitted again. Requires an operator key.
    *
    * @example
    * const payer = await connect({ context: 'payer', privateKey, clientId: id });
@@ -164,8 +152,7 @@ export class SwarmClients {
     ...surplus: []
   ): Promise<AdmittedClient> {
     checkOptions('clients.replaceKey', options, surplus);
-    await checkProtocol(this.parts, REPLACEMENT, options);
-    return (await this.order({ op: 'replace_client_key', id, key, proof }, options)).client;
+    return (await order(this.parts.channel, { op: 'replace_client_key', id, key, proof }, options)).client;
   }
 
   /**
@@ -184,11 +171,11 @@ export class SwarmClients {
     const total = { keys: 0, leases: 0, tickets: 0, kept_keys: 0, kept_tickets: 0 };
     const { deleteShared = false } = options;
     let { after } = options;
-    const hasChoice = await hasFeature(this.parts, 'keptSharedKeys', options);
+    const hasChoice = await this.keepsSharedKeys(options);
     if (!hasChoice && !deleteShared && after === undefined) await this.requireNoKeys(id, callOptionsOf(options));
     const choice = hasChoice && { delete_shared: deleteShared };
     do {
-      const step = await this.order({ op: 'free_client', id, after, ...choice }, options);
+      const step = await order(this.parts.channel, { op: 'free_client', id, after, ...choice }, options);
       for (const name of Object.keys(total) as (keyof Freed)[]) total[name] += step[name];
       after = step.next ?? undefined;
     } while (after !== undefined);
@@ -204,18 +191,17 @@ export class SwarmClients {
   ): Promise<readonly QuotaReport[]> {
     checkOptions('clients.setShare', options, surplus);
     checkObject('limits', limits);
-    return (await this.order({ ...limits, op: 'set_share', party }, options)).quotas;
+    return (await order(this.parts.channel, { ...limits, op: 'set_share', party }, options)).quotas;
   }
 
   /**
-   * Closes or opens the swarm to keys that no party admitted, or switches the default shares or, from protocol 5 on,
-   * ownership by party. Requires an operator key.
+   * Closes or opens the swarm to keys that no party admitted, or switches the default shares or ownership by party.
+   * Requires an operator key.
    */
   async setAccess(rules: Omit<SetAccess, 'op'>, options: CallOptions = {}, ...surplus: []): Promise<AccessRules> {
     checkOptions('clients.setAccess', options, surplus);
     checkObject('rules', rules);
-    if (rules.owners_by_party !== undefined) await checkProtocol(this.parts, OWNERSHIP, options);
-    return this.order({ ...rules, op: 'set_access' }, options);
+    return order(this.parts.channel, { ...rules, op: 'set_access' }, options);
   }
 
   /** Members report only how many keys a client wrote last, so any of them may be shared. */
@@ -228,11 +214,13 @@ export class SwarmClients {
     );
   }
 
-  private async order<Op extends keyof ClientOutcomes>(
-    request: { readonly op: Op } & Readonly<Record<string, unknown>>,
-    options: CallOptions,
-  ): Promise<Outcome<Op>> {
-    await checkProtocol(this.parts, FEATURE, options);
-    return order(this.parts.channel, request, options);
+  /** Returns false if members free a client's shared keys too. Without a genesis, no client can be freed. */
+  private async keepsSharedKeys(options: CallOptions): Promise<boolean> {
+    const { channel, checks } = this.parts;
+    const isSupported = (): boolean =>
+      checks === undefined || supports(checks.proofs.epochs.newest.table, 'keptSharedKeys');
+    // The newest known epoch may be older than an upgrade.
+    if (!isSupported()) await order(channel, EPOCH_READ, options);
+    return isSupported();
   }
 }

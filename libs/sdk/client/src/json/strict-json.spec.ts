@@ -1,8 +1,8 @@
 import { JsonText } from '@concordat/protocol';
-import { linkOfProtocol } from '../testing/state-link';
+import { StateLink } from '../testing/state-link';
 import { proposedText } from './value-texts';
 
-const link = linkOfProtocol(5);
+const link = new StateLink();
 const swarm = link.client();
 afterAll(() => swarm.close());
 

@@ -1,13 +1,13 @@
 import { connect } from '../swarm/connect';
 import { UnreachableError } from '../swarm/errors';
 import type { SwarmClient } from '../swarm/swarm-client';
-import { linkOfProtocol, type StateLink } from '../testing/state-link';
+import { StateLink } from '../testing/state-link';
 import { checkOptions } from './check-options';
 
 let link: StateLink;
 let client: SwarmClient;
 beforeEach(() => {
-  link = linkOfProtocol(5);
+  link = new StateLink();
   client = link.client();
 });
 afterEach(() => client.close());

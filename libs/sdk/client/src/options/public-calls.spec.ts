@@ -7,7 +7,7 @@ import * as root from '../index';
 import { ConcordatHealthIndicator, ConcordatModule } from '../nestjs';
 import { connect as connectInBrowser } from '../swarm/connect-browser';
 import { testApp } from '../test-kit';
-import { HISTORY, linkOfProtocol } from '../testing/state-link';
+import { HISTORY, StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT } from '../testing/ticket-scene';
 import * as verifiers from '../verify';
 
@@ -24,7 +24,7 @@ const UNKNOWN = { surplus: SECRET };
 const ACTION = { kind: 'pay', arguments: PAYMENT };
 const REQUEST = { ...ACTION, key: 'a' };
 const SERVERS = { servers: 'http://127.0.0.1:32001', unverified: true };
-const link = linkOfProtocol(5);
+const link = new StateLink();
 const swarm = link.client();
 const store = root.transactionStore(new MemoryTable());
 afterAll(() => swarm.close());

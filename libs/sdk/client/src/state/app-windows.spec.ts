@@ -54,8 +54,8 @@ describe('a burst of calls', () => {
 
   it.each([undefined, -1, 0.5, 'many', null])('ignores the advice %j', async (advice) => {
     advise(advice);
-    await settled(Promise.all(burst(FIRST_CALLS + 20)));
-    expect(envelopeSizes()).toEqual([FIRST_CALLS, 20]);
+    await settled(Promise.all(burst(3 * FIRST_CALLS)));
+    expect(envelopeSizes()).toEqual([FIRST_CALLS, FIRST_CALLS, FIRST_CALLS]);
   });
 
   it('does not use the advice for an earlier burst', async () => {

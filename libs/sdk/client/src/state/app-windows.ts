@@ -4,8 +4,6 @@ import { afterTurn, onAbort } from '../swarm/waiting';
 import { type CallLimits, leftMs } from './members';
 import { attemptMinMs, noTimeLeft, remainingLimits } from './next-attempt';
 
-/** The number of calls in flight if a member gives no advice, as those of release 0.4.0 do. */
-const UNADVISED_CALLS = 100;
 /** Allows for the rounding errors in a sum of fractions. */
 const FULL = 1.000_001;
 
@@ -70,7 +68,7 @@ class AppWindow {
     const rest = (this.inFlight.get(name) ?? 1) - 1;
     if (rest === 0) this.inFlight.delete(name);
     else this.inFlight.set(name, rest);
-    if (advice !== 0) this.sizes.set(name, typeof advice === 'number' && advice >= 1 ? advice : UNADVISED_CALLS);
+    if (typeof advice === 'number' && advice >= 1) this.sizes.set(name, advice);
   }
 
   private take(entry: Entry): boolean {

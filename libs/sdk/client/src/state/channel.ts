@@ -6,6 +6,7 @@ import type {
   StateOperationName,
   WatchQuestion,
 } from '@concordat/shared-state';
+import type { ServedProtocol } from '../swarm/served-protocol';
 import { TIMEOUT_MS, timerMs } from '../swarm/waiting';
 import type { Members, CallLimits } from './members';
 import { checkedRequest } from './state-error';
@@ -13,6 +14,9 @@ import type { CallOptions, KeyAnswer } from './types';
 
 /** The result of the state operation `Op`. */
 export type Outcome<Op extends StateOperationName> = AtRevision & Outcomes[Op];
+
+/** A minimal read whose value is ignored. Its response names the current epoch. */
+export const EPOCH_READ = { op: 'get', key: '~epoch' } as const;
 
 /** Sends requests to the shared state and, if the client has a genesis, verifies the responses. */
 export interface Channel {
@@ -34,6 +38,8 @@ export interface Channel {
    * this machine's clock. It exceeds log time by at most one request lifetime. Absent without a genesis.
    */
   readonly renewedDeadline?: number;
+  /** Absent without a genesis. The members then reject what their protocol lacks. */
+  readonly served?: Pick<ServedProtocol, 'require'>;
   /** Executes a validated request. Rejects with a StateError if the request fails. */
   execute(request: StateOperation, limits: CallLimits): Promise<AtRevision>;
   /**
@@ -51,8 +57,8 @@ export interface Channel {
    * client has no genesis.
    */
   confirmEpoch?(limits: CallLimits): Promise<void>;
-  /** Resolves with the client that a signed watch must name as its reader, if any. Absent without a genesis. */
-  readerId?(limits: CallLimits): Promise<string | undefined>;
+  /** Returns the client that a signed watch must name as its reader, if any. Absent without a genesis. */
+  readerId?(): string | undefined;
   /** Reads a key with a Merkle proof, and verifies the proof. Absent without a genesis. */
   prove?(key: string, atLeast: number, limits: CallLimits): Promise<KeyAnswer>;
 }

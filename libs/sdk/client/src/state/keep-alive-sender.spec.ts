@@ -2,12 +2,12 @@ import { readStateRequest } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { UnreachableError } from '../swarm/errors';
 import { settled } from '../testing/fake-time';
-import { linkOfProtocol, type MemberBehavior, OPERATOR, type StateLink } from '../testing/state-link';
+import { type MemberBehavior, OPERATOR, StateLink } from '../testing/state-link';
 
 let link: StateLink;
 beforeEach(() => {
   jest.useFakeTimers();
-  link = linkOfProtocol(4);
+  link = new StateLink();
 });
 afterEach(() => jest.useRealTimers());
 
@@ -70,12 +70,6 @@ describe('a client that holds a lock', () => {
     jest.setSystemTime(Date.now() + 8_000);
     await jest.advanceTimersByTimeAsync(3_000);
     expect(lock.signal.aborted).toBe(false);
-  });
-
-  it('orders its renewals in protocol 3', async () => {
-    link = linkOfProtocol(3);
-    await expectHeldFor(15_000);
-    expect(link.asked.filter(({ verb }) => verb === 'state.renew')).toEqual([]);
   });
 
   it('learns at its next renewal that an operator has revoked the lease', async () => {

@@ -1,16 +1,16 @@
 import { pause } from '../swarm/waiting';
-import { compacted, linkOfProtocol, type MemberBehavior, requestsIn, type StateLink } from '../testing/state-link';
+import { compacted, type MemberBehavior, requestsIn, StateLink } from '../testing/state-link';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import type { SwarmState } from './swarm-state';
 
-describe.each([2, 3])('a client that uses leases and locks, in protocol version %i', (protocol) => {
+describe('a client that uses leases and locks', () => {
   let link: StateLink;
   let client: SwarmClient;
   let state: SwarmState;
   beforeEach(() => {
     jest.useFakeTimers();
-    link = linkOfProtocol(protocol);
+    link = new StateLink();
     client = link.client();
     ({ state } = client);
   });
@@ -28,17 +28,17 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
       honest().finally(() => pause(ms, undefined));
   const renewalsOf = (id: number): number | undefined => link.state.leases.get(id)?.renewals;
 
-  it('renews all leases together in one high-priority request', async () => {
-    const leases = await settled(Promise.all([state.lease(3_000), state.lease(9_000)]));
-    await pass(10_500);
-    // Each lease is renewed ten times. The first renewal is sent twice, with the client's main signing key and with its
-    // separate renewal key. That makes 11 requests.
+  it('renews all ordered leases together in one high-priority request', async () => {
+    const leases = await settled(Promise.all([state.lease(30_003), state.lease(90_000)]));
+    await pass(25_000);
+    // Each lease is renewed twice. The first renewal is sent twice, with the client's main signing key and with its
+    // separate renewal key. That makes 3 requests.
     expect(leases.map(({ id, signal }) => [renewalsOf(id), signal.aborted])).toEqual([
-      [11, false],
-      [11, false],
+      [3, false],
+      [3, false],
     ]);
     expect(link.executed.slice(1).map(({ requests }) => requests.map(({ priority }) => priority))).toEqual(
-      Array(11).fill(['high']),
+      Array(3).fill(['high']),
     );
   });
 
@@ -52,7 +52,7 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
     });
 
     it("fails with LEASE_ENDED if the lock's lease expires while the callback runs", async () => {
-      link.all(at('renew', silent));
+      link.all((asked) => (asked.verb === 'state.renew' ? asked.silence() : at('renew', silent)(asked)));
       const slow = state.withLock('a', () => pause(1_500, undefined), { ttlMs: 1_000 });
       await expect(settled(slow)).rejects.toMatchObject({ code: 'LEASE_ENDED' });
     });
@@ -108,7 +108,7 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
     const { signal } = await settled(state.lease(3_000));
     link.all(late(500));
     await pass(1_600);
-    link.all(async ({ honest }) => ({ ...(await honest()), attestations: [] }));
+    link.all(async ({ honest }) => ({ ...(await honest()), attestations: [], acknowledgements: [] }));
     await pass(3_990 - performance.now());
     expect(signal.aborted).toBe(false);
     await pass(10);
@@ -223,9 +223,10 @@ describe.each([2, 3])('a client that uses leases and locks, in protocol version 
 
   it('gets the lock even if the watch event that announced the grant was lost to history compaction', async () => {
     const held = await settled(state.lock('a'));
-    link.all(async ({ verb, honest }) => {
+    link.all(async ({ verb, question, honest }) => {
       if (verb !== 'state.watch') return honest();
       await held.release();
+      if ('lease' in question) return honest();
       throw compacted(9);
     });
     const next = await settled(state.lock('a'));

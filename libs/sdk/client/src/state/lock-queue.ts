@@ -1,12 +1,12 @@
 import type { Change } from '@concordat/shared-state';
-import { RefusedRequest } from '../ask-members';
+import { UnreachableError } from '../swarm/errors';
 import { type AskingOptions, call } from '../swarm/links/link';
 import { TRY_MS } from '../swarm/submitter';
 import { pause, PAUSE_MS, unlessAborted } from '../swarm/waiting';
 import { type Channel, type Outcome, callLimitsOf } from './channel';
 import { hasCode } from './state-error';
 import { WATCH_WAIT_MS } from './checked-polls';
-import { changesAfter, pageAfter } from './watch';
+import { pageAfter } from './watch';
 
 /** A lease that waits in the queue of a lock. */
 export interface QueuedLease {
@@ -58,11 +58,6 @@ export class LockQueue {
   private head: Waiter | undefined;
   private round: AbortController | undefined;
   private crossChecks = 0;
-  /**
-   * The revision up to which the fallback watch has read all changes of the lock. It is set only after a response from
-   * a member of version 0.2.0, which does not support the long poll.
-   */
-  private watchedThrough: number | undefined;
 
   constructor(
     private readonly channel: Channel,
@@ -87,14 +82,12 @@ export class LockQueue {
     if (this.round === undefined) void this.run();
     // Responses to `acquire` can arrive out of order. If the new waiter joined the queue before the waiter that is
     // being polled for, restart the poll.
-    else if (waiter.revision <= (this.watchedThrough ?? this.head?.revision ?? 0)) this.round.abort();
-    if (this.watchedThrough !== undefined) this.watchedThrough = Math.min(this.watchedThrough, waiter.revision);
+    else if (waiter.revision <= (this.head?.revision ?? 0)) this.round.abort();
   }
 
   private remove(lease: number): void {
     if (!this.waiters.delete(lease)) return;
-    if (this.waiters.size === 0 || (this.watchedThrough === undefined && lease === this.head?.lease))
-      this.round?.abort();
+    if (this.waiters.size === 0 || lease === this.head?.lease) this.round?.abort();
   }
 
   private first(): Waiter | undefined {
@@ -109,8 +102,7 @@ export class LockQueue {
       const round = new AbortController();
       this.round = round;
       try {
-        while (this.watchedThrough === undefined) await this.poll(this.head, round.signal);
-        await this.watch(this.watchedThrough, round.signal);
+        for (;;) await this.poll(this.head, round.signal);
       } catch (thrown) {
         if (!round.signal.aborted) for (const waiter of this.waiters.values()) this.fail(waiter, thrown);
       }
@@ -145,10 +137,6 @@ export class LockQueue {
       const answer = await this.ask(head, waitMs, options).finally(() => clearTimeout(timer));
       return { ...asked, hint: answer };
     });
-    if (hint === undefined) {
-      this.watchedThrough = this.first()?.revision ?? head.revision;
-      return;
-    }
     if (hint.fence !== undefined && (await this.confirm(head, hint.fence, signal))) return;
     if (!hint.isQueued) await this.acquireAgain(head);
     signal.throwIfAborted();
@@ -160,7 +148,7 @@ export class LockQueue {
   private async crossCheck(head: Waiter, signal: AbortSignal, switchMember: (() => void) | undefined): Promise<void> {
     try {
       const hint = await this.ask(head, 0, { aside: this.crossChecks++, timeoutMs: TRY_MS, signal });
-      if (hint?.fence === undefined) return;
+      if (hint.fence === undefined) return;
       switchMember?.();
       await this.confirm(head, hint.fence, signal);
     } catch {
@@ -168,19 +156,12 @@ export class LockQueue {
     }
   }
 
-  /**
-   * Asks one member whether a waiter has acquired the lock. Resolves with undefined if the member runs version 0.2.0,
-   * which rejects or ignores the field `lease`.
-   */
-  private async ask({ lease, revision }: Waiter, waitMs: number, options: AskingOptions): Promise<Hint | undefined> {
+  /** Asks one member whether a waiter has acquired the lock. */
+  private async ask({ lease, revision }: Waiter, waitMs: number, options: AskingOptions): Promise<Hint> {
     const question = { of: 'locks', prefix: this.name, after: revision, lease, wait_ms: waitMs } as const;
-    const answer: unknown = await call(this.channel.members.link, 'watch_state', question, options).catch(
-      (thrown: unknown) => {
-        if (!(thrown instanceof RefusedRequest && ['INVALID_FIELD', 'COMPACTED'].includes(thrown.code))) throw thrown;
-      },
-    );
+    const answer: unknown = await call(this.channel.members.link, 'watch_state', question, options);
     const { holders, queued } = Object(answer) as { readonly holders?: unknown; readonly queued?: unknown };
-    if (!Array.isArray(holders)) return undefined;
+    if (!Array.isArray(holders)) throw new UnreachableError("a member's response omits the holders of the lock");
     let lowest: number | undefined;
     for (const holder of holders) {
       const { lease: id = 0, fence = 0 } = Object(holder) as { readonly lease?: number; readonly fence?: number };
@@ -207,43 +188,20 @@ export class LockQueue {
     }
   }
 
-  /** Fallback for members of version 0.2.0: all waiters share one watch of the lock. */
-  private async watch(after: number, signal: AbortSignal): Promise<void> {
-    try {
-      for await (const change of changesAfter(this.channel, { of: 'locks', prefix: this.name, after }, [signal])) {
-        // Do not mark this revision as fully read, because it may contain more changes.
-        this.watchedThrough = change.revision - 1;
-        this.onChange(change);
-      }
-    } catch (thrown) {
-      if (!hasCode(thrown, 'COMPACTED')) throw thrown;
-      // Members have discarded changes that this watch has not read. A waiter may have acquired the lock in those
-      // changes, so every waiter repeats its `acquire` request to find out.
-      this.watchedThrough = Infinity;
-      const revisions = await Promise.all([...this.waiters.values()].map((waiter) => this.acquireAgain(waiter)));
-      this.watchedThrough = Math.min(this.watchedThrough, ...revisions);
-    }
-  }
-
   private onChange(change: Change): boolean {
     const waiter = change.kind === 'acquired' && change.key === this.name ? this.waiters.get(change.lease) : undefined;
     if (waiter !== undefined) this.grant(waiter, change.revision);
     return waiter !== undefined;
   }
 
-  /**
-   * Repeats a waiter's request. Resolves with a revision at which the lease was still waiting, or with Infinity if it
-   * no longer waits.
-   */
-  private async acquireAgain(waiter: Waiter): Promise<number> {
+  /** Repeats a waiter's request, to find out whether it has acquired the lock or lost its lease. */
+  private async acquireAgain(waiter: Waiter): Promise<void> {
     try {
-      const { fence, revision } = await waiter.acquire();
-      if (fence === null) return revision;
-      this.grant(waiter, fence);
+      const { fence } = await waiter.acquire();
+      if (fence !== null) this.grant(waiter, fence);
     } catch (thrown) {
       this.fail(waiter, thrown);
     }
-    return Infinity;
   }
 
   private grant(waiter: Waiter, fence: number): void {

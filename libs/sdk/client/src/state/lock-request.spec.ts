@@ -1,14 +1,13 @@
 import type { StateOperation } from '@concordat/shared-state';
-import { RefusedRequest } from '../ask-members';
 import { SwarmClient } from '../swarm/swarm-client';
 import { pause } from '../swarm/waiting';
 import { settled } from '../testing/fake-time';
-import { type Asked, linkOfProtocol, requestsIn, type StateLink } from '../testing/state-link';
+import { type Asked, requestsIn, StateLink } from '../testing/state-link';
 
 let link: StateLink;
 beforeEach(() => {
   jest.useFakeTimers();
-  link = linkOfProtocol(3);
+  link = new StateLink();
 });
 afterEach(() => jest.useRealTimers());
 
@@ -97,23 +96,4 @@ describe.each([
     expect(leases()).toHaveLength(0);
     expect(await failure).toContain('the client is closed');
   });
-});
-
-describe("a lock call of a client that does not know the cluster's protocol version", () => {
-  it.each(['NOT_SUPPORTED', 'INVALID_FIELD'])(
-    'requests the lease and the lock separately for as long as members reject a combined request (error: %s)',
-    async (code) => {
-      onLock(() => Promise.reject(new RefusedRequest(400, code, code)));
-      const { state } = new SwarmClient({ link });
-      const requestsOfOneCall = async (): Promise<string[]> => {
-        await settled(state.withLock('a', () => undefined));
-        return link.asked.splice(0).map(operationOf);
-      };
-      expect(await requestsOfOneCall()).toEqual(['lock', 'grant', 'acquire', 'revoke']);
-      expect(await requestsOfOneCall()).toEqual(['grant', 'acquire', 'revoke']);
-      link.all(execute);
-      await jest.advanceTimersByTimeAsync(60_000);
-      expect(await requestsOfOneCall()).toEqual(['lock', 'revoke']);
-    },
-  );
 });

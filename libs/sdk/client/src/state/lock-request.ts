@@ -1,5 +1,4 @@
 import { toBase64Url } from '@concordat/protocol';
-import { RefusedRequest } from '../ask-members';
 import { now } from '../swarm/moment';
 import { onAbort, unlessAborted } from '../swarm/waiting';
 import { type Channel, order, type Outcome } from './channel';
@@ -15,13 +14,6 @@ export interface Started {
 }
 
 const CALL_ID_BYTES = 16;
-
-/**
- * Returns whether a member rejected a valid request because of the swarm's protocol. A member of an older version
- * reports newer fields and operations as invalid.
- */
-export const isUnsupported = (thrown: unknown): boolean =>
-  hasCode(thrown, 'INVALID_FIELD') || (thrown instanceof RefusedRequest && thrown.code === 'NOT_SUPPORTED');
 
 /**
  * One `lock` request, which creates a lease and acquires a lock with it (Spec §14.5). Without a response, the client does
@@ -81,9 +73,7 @@ export class LockRequest {
   async cancel(options: CallOptions): Promise<void> {
     if (!this.isInDoubt) return;
     const request = { op: 'cancel_lock', name: this.wanted.request.name, call_id: this.callId } as const;
-    await order(this.channel, request, options).catch((thrown: unknown) => {
-      if (!isUnsupported(thrown)) throw thrown;
-    });
+    await order(this.channel, request, options);
     this.isInDoubt = false;
   }
 

@@ -1,16 +1,16 @@
 import { RefusedRequest } from '../ask-members';
 import { pause } from '../swarm/waiting';
 import { settled } from '../testing/fake-time';
-import { linkOfProtocol, type MemberBehavior, requestsIn, type StateLink } from '../testing/state-link';
+import { type MemberBehavior, requestsIn, StateLink } from '../testing/state-link';
 import type { SwarmState } from './swarm-state';
 import type { HeldLock } from './types';
 
-describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (protocol) => {
+describe('callers that wait for a lock', () => {
   let link: StateLink;
   let state: SwarmState;
   beforeEach(() => {
     jest.useFakeTimers();
-    link = linkOfProtocol(protocol);
+    link = new StateLink();
     ({ state } = link.client());
   });
   afterEach(() => jest.useRealTimers());
@@ -21,10 +21,6 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     (conduct: MemberBehavior): MemberBehavior =>
     (asked) =>
       asked.verb === 'state.watch' ? conduct(asked) : asked.honest();
-  const refusesLease = onWatch(({ question, honest }) =>
-    'lease' in question ? Promise.reject(new RefusedRequest(400, 'INVALID_FIELD', 'lease: is unknown')) : honest(),
-  );
-  const ignoresLease = onWatch(({ honest }) => honest({ lease: undefined }));
 
   /** Makes each client acquire the semaphore and hold it briefly. Returns the average number of requests per client. */
   async function requestsPerWaiter(states: readonly SwarmState[], permits: number): Promise<number> {
@@ -40,16 +36,13 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     return link.asked.length / states.length;
   }
 
-  it.each<[string, number, number, MemberBehavior | undefined]>([
-    ['a lock, all waiters in one client', 1, 1, undefined],
-    ['a lock, one client per waiter', 40, 1, undefined],
-    ['a semaphore in ten clients', 10, 3, undefined],
-    ['a lock, with version 0.2.0 members over HTTP', 1, 1, refusesLease],
-    ['a semaphore, with version 0.2.0 members over NATS', 1, 3, ignoresLease],
+  it.each<[string, number, number]>([
+    ['a lock, all waiters in one client', 1, 1],
+    ['a lock, one client per waiter', 40, 1],
+    ['a semaphore in ten clients', 10, 3],
   ])(
     'send fewer than 7 requests each on average, even with 40 callers in the queue (case: %s)',
-    async (_, clients, permits, conduct) => {
-      link.all(conduct);
+    async (_, clients, permits) => {
       const states = Array.from({ length: clients }, () => link.client().state);
       const waiters = Array.from({ length: 40 }, (__, at) => states[at % clients] ?? state);
       expect(await requestsPerWaiter(waiters, permits)).toBeLessThan(7);
@@ -80,6 +73,8 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     ['answers every long poll immediately', () => Promise.resolve({ holders: [], queued: true })],
     ['falsely reports that the waiter left the queue', () => Promise.resolve({ holders: [], queued: false })],
     ['sends malformed holders', () => Promise.resolve({ holders: [null, { lease: waitingLease(), fence: 'x' }] })],
+    ['omits the holders', () => Promise.resolve({})],
+    ['rejects the poll', () => Promise.reject(new RefusedRequest(400, 'INVALID_FIELD', 'lease: is unknown'))],
     ['is silent', silent],
   ])('get the lock when their turn comes and no earlier, even if a faulty member %s', async (_, conduct) => {
     const first = await settled(link.client().state.lock('a'));
@@ -97,27 +92,21 @@ describe.each([2, 3])('callers that wait for a lock, in protocol version %i', (p
     expect(link.asked.length).toBeLessThan(40);
   });
 
-  it.each<[string, MemberBehavior | undefined]>([
-    ['this version', undefined],
-    ['version 0.2.0', refusesLease],
-  ])(
-    'notice that they got the lock even if it was granted before their queue entry was acknowledged (members run %s)',
-    async (_, conduct) => {
-      const first = await settled(link.client().state.semaphore('a', 1));
-      link.all(async (asked) => {
-        const answer = await (conduct?.(asked) ?? asked.honest());
-        if (requestsIn(asked.question).some((request) => 'value' in request)) await pause(500, undefined);
-        return answer;
-      });
-      const slow = state.elect('a', 'slow');
-      await pass(50);
-      void state.lock('a').catch(() => undefined);
-      await pass(50);
-      await settled(first.release());
-      const held = await settled(slow);
-      expect([held.fence, performance.now() < 1_500]).toEqual([link.state.fenceOf('a', held.lease), true]);
-    },
-  );
+  it('notice that they got the lock even if it was granted before their queue entry was acknowledged', async () => {
+    const first = await settled(link.client().state.semaphore('a', 1));
+    link.all(async (asked) => {
+      const answer = await asked.honest();
+      if (requestsIn(asked.question).some((request) => 'value' in request)) await pause(500, undefined);
+      return answer;
+    });
+    const slow = state.elect('a', 'slow');
+    await pass(50);
+    void state.lock('a').catch(() => undefined);
+    await pass(50);
+    await settled(first.release());
+    const held = await settled(slow);
+    expect([held.fence, performance.now() < 1_500]).toEqual([link.state.fenceOf('a', held.lease), true]);
+  });
 
   it.each<[string, () => Promise<HeldLock>]>([
     ['a lock', () => state.lock('a')],

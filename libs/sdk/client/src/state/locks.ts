@@ -1,4 +1,4 @@
-import { getOrInsert, supports } from '@concordat/protocol';
+import { getOrInsert } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { SendWindow } from '../swarm/send-window';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
@@ -6,7 +6,7 @@ import { type Channel, order, type Outcome } from './channel';
 import type { Leases } from './leases';
 import { heldLock, isTransient, leaveQueue, type LockCall, timedOut, within } from './lock-call';
 import { LockQueue } from './lock-queue';
-import { isUnsupported, LockRequest, type Started } from './lock-request';
+import { LockRequest, type Started } from './lock-request';
 import { checkedRequest, hasCode, invalid } from './state-error';
 import type { CallOptions, HeldLease, HeldLock, LockOptions } from './types';
 
@@ -16,8 +16,6 @@ const TTL_MS = 10_000;
  * concurrent requests would exceed the work limit of one envelope, and would delay lease renewals.
  */
 const JOINING = { requestsMax: Math.floor(BOUNDS.envelopeSteps / BOUNDS.queue), bytesMax: Infinity, spanMax: Infinity };
-/** How long a client without a genesis sends no `lock` request after a member has rejected one as unsupported. */
-const UNSUPPORTED_MS = 60_000;
 
 /** Removes what an earlier attempt may have left in a lock's queue. */
 type Undo = (options: CallOptions) => Promise<unknown>;
@@ -28,7 +26,6 @@ export class Locks {
   private readonly joining = new Map<string, { readonly window: SendWindow; calls: number }>();
   /** The number of lock calls that got a lease at the first attempt. An increase shows that the swarm is reachable. */
   private grants = 0;
-  private unsupportedUntilMs = 0;
 
   constructor(
     private readonly channel: Channel,
@@ -86,7 +83,9 @@ export class Locks {
   /** Gets the first lease of a call. If possible, the same request also acquires the lock or joins its queue. */
   private async start(wanted: LockCall): Promise<Started> {
     const { request, signal } = wanted;
-    if (!this.maySendLock(request.name)) return { lease: await this.firstLease(wanted) };
+    // The wait for a turn has no timeout. A call that must wait therefore gets a lease first, which fails in an outage.
+    if ((this.joining.get(request.name)?.calls ?? 0) >= JOINING.requestsMax)
+      return { lease: await this.firstLease(wanted) };
     const { grants } = this;
     const sent = new LockRequest(this.channel, this.leases, this.closing, wanted);
     try {
@@ -98,22 +97,13 @@ export class Locks {
     } catch (thrown) {
       const isCancelled = await sent.abandon();
       signal?.throwIfAborted();
-      if (isUnsupported(thrown)) this.unsupportedUntilMs = performance.now() + UNSUPPORTED_MS;
       // LEASE_ENDED means that the response took longer than the ttl. Even a call that does not wait then tries again.
-      if (isUnsupported(thrown) || (isCancelled && hasCode(thrown, 'LEASE_ENDED')))
-        return { lease: await this.firstLease(wanted) };
+      if (isCancelled && hasCode(thrown, 'LEASE_ENDED')) return { lease: await this.firstLease(wanted) };
       const isReachable =
         isCancelled || this.grants !== grants || hasCode(thrown, 'LEASE_ENDED') || hasCode(thrown, 'ENVELOPE_FULL');
       if (!isReachable || !request.queue || !isTransient(thrown)) throw thrown;
       return { lease: await this.replace(wanted, (options) => sent.cancel(options), 0) };
     }
-  }
-
-  private maySendLock(name: string): boolean {
-    // The wait for a turn has no timeout. A call that must wait therefore gets a lease first, which fails in an outage.
-    if ((this.joining.get(name)?.calls ?? 0) >= JOINING.requestsMax) return false;
-    const table = this.channel.members.committee?.().table;
-    return table === undefined ? performance.now() >= this.unsupportedUntilMs : supports(table, 'lockRequest');
   }
 
   /**

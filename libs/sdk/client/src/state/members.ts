@@ -61,7 +61,7 @@ export class Members {
     readonly link: SwarmLink,
     private readonly closed: AbortSignal,
     /** Returns the newest known committee. If absent, the client trusts every member's rejection. */
-    readonly committee?: () => Pick<Committee, 'n' | 'f' | 'table'>,
+    readonly committee?: () => Pick<Committee, 'n' | 'f'>,
   ) {}
 
   /**

@@ -38,17 +38,9 @@ describe("a client's handling of revisions and log positions that members say ar
     });
   });
 
-  it.each(withTickets)(
-    '%s fails with FUTURE_REVISION if version 0.2.0 members respond with BEHIND',
-    async (_, call) => {
-      link.all(refusing(503, 'BEHIND'));
-      await expect(settled(call(3))).rejects.toMatchObject({ code: 'FUTURE_REVISION' });
-    },
-  );
-
-  it('a non-verifying watch from a future revision fails with FUTURE_REVISION, even if an old member only reports "no changes"', async () => {
-    const watch = new SwarmClient({ link }).state.watch('k', { after: 3 });
-    await expect(settled(watch.next())).rejects.toMatchObject({ code: 'FUTURE_REVISION' });
+  it.each(withTickets)('%s fails with FUTURE_REVISION if lagging members respond with BEHIND', async (_, call) => {
+    link.all(refusing(503, 'BEHIND'));
+    await expect(settled(call(3))).rejects.toMatchObject({ code: 'FUTURE_REVISION' });
   });
 
   it.each(calls)('%s succeeds if one member falsely responds with FUTURE_REVISION', async (_, call) => {

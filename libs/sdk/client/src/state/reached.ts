@@ -26,9 +26,8 @@ const hasRefusalCode = (thrown: unknown, code: string): boolean =>
 /**
  * Sends requests that refer to a revision, and detects if the swarm has not reached that revision.
  *
- * The client does not rely on one member's error for this. The member may be Byzantine, and a member of version 0.2.0
- * returns the same error when it is merely lagging. The client therefore gets the swarm's current revision with a
- * linearizable read.
+ * The client does not rely on one member's error for this. The member may be Byzantine, so the client gets the swarm's
+ * current revision with a linearizable read.
  */
 export class RevisionCheck {
   /** The highest revision that a linearizable read has shown. */
@@ -38,16 +37,16 @@ export class RevisionCheck {
 
   /**
    * Calls `ask` with failover between members, and rejects with FUTURE_REVISION if the swarm has not reached
-   * `revision`. The swarm's current revision is checked only after a request fails, or when `ask` calls `suspect`.
+   * `revision`. The swarm's current revision is checked only after a request fails.
    */
   withFailover<T>(
     revision: number,
     failover: FailoverOptions,
-    ask: (options: AskingOptions, suspect: () => void) => Promise<T>,
+    ask: (options: AskingOptions) => Promise<T>,
   ): Promise<T> {
     return this.run(revision, failover.signal, (signal, suspect) =>
       this.channel.members.withFailover({ ...failover, signal }, (options) =>
-        ask(options, suspect).catch((thrown: unknown) => {
+        ask(options).catch((thrown: unknown) => {
           if (hasRefusalCode(thrown, 'FUTURE_REVISION')) {
             // Forget the confirmed revision, because a different swarm with a lower revision may have replaced this one
             // since the last check.

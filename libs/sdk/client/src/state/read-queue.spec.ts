@@ -3,7 +3,6 @@ import { RefusedRequest } from '../ask-members';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import { type MemberBehavior, requestsIn, StateLink } from '../testing/state-link';
-import { UNSUPPORTED_MS } from './quorum-reader';
 import { QUESTIONS_IN_FLIGHT_MAX, ReadQueue } from './read-queue';
 import type { SwarmState } from './swarm-state';
 
@@ -156,27 +155,12 @@ describe("a client's reads that a quorum of members signs without running consen
     expect(sent()).toHaveLength(0);
   });
 
-  it.each([400, 404])(
-    'fall back to consensus for a limited time if no member supports them (HTTP status %i)',
-    async (status) => {
-      Object.assign(link, { size: 4 });
-      onUnordered(refusing(status, ''));
-      await settled(value());
-      link.all(undefined);
-      await settled(value());
-      await jest.advanceTimersByTimeAsync(UNSUPPORTED_MS);
-      await settled(value());
-      expect(sent()).toEqual([
-        'unordered 0',
-        'unordered 1',
-        'unordered 2',
-        'unordered 3',
-        'ordered 0',
-        'ordered 0',
-        'unordered 0',
-      ]);
-    },
-  );
+  it.each([400, 404])('fall back to consensus if f + 2 members reject them with status %i', async (status) => {
+    Object.assign(link, { size: 4 });
+    onUnordered(refusing(status, ''));
+    expect(await settled(value())).toBe('old');
+    expect(sent()).toEqual(['unordered 0', 'unordered 1', 'unordered 2', 'ordered 2']);
+  });
 
   it('can each be aborted without affecting concurrent reads', async () => {
     const abort = new AbortController();

@@ -2,7 +2,7 @@ import { requireApproval } from '../approvals/require-approval';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import { deferred, timed } from '../testing/locking-table';
-import { linkOfProtocol, type StateLink } from '../testing/state-link';
+import { StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { heartbeatStore } from '../tickets/heartbeat-store';
 import { withTicket } from '../tickets/with-ticket';
@@ -23,7 +23,7 @@ describe('a client that closes while a function of withLock runs', () => {
   let link: StateLink;
   let client: SwarmClient;
   beforeEach(() => {
-    link = linkOfProtocol(3);
+    link = new StateLink();
     client = link.client();
   });
 
@@ -146,7 +146,7 @@ describe.each<[string, (state: SwarmState) => Promise<Pick<HeldLock, 'signal' | 
   ],
 ])('a client that closes while it holds the result of %s', (_, take) => {
   async function closeWhileHeld() {
-    const link = linkOfProtocol(3);
+    const link = new StateLink();
     const client = link.client();
     const held = await settled(take(client.state));
     await settled(client.state.put('k', '', { lease: await settled(client.state.lease(3_000)) }));

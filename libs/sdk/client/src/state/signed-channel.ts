@@ -2,7 +2,6 @@ import { CHECKED_METADATA } from '@concordat/api/routes';
 import type { ClientSigner } from '@concordat/crypto';
 import {
   clientId,
-  supports,
   type Delegation,
   type Digest,
   type Envelope,
@@ -13,7 +12,6 @@ import {
   type Request,
   reservedClientKeys,
   signDelegation,
-  stateBytesMaxOf,
   swarmId,
   toBase64Url,
   utf8Bytes,
@@ -49,11 +47,12 @@ import { EpochSurvey } from '../swarm/epoch-survey';
 import { NotSentError, UnprovenError } from '../swarm/errors';
 import { call, type SwarmLink, UNVERIFIED, VERIFIED } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
+import { ServedProtocol } from '../swarm/served-protocol';
 import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
 import { afterTurn, unlessAborted } from '../swarm/waiting';
 import { AppWindows } from './app-windows';
-import { type Channel, callLimitsOf, type Outcome } from './channel';
+import { type Channel, callLimitsOf, EPOCH_READ, type Outcome } from './channel';
 import { isDiskFull } from '../swarm/write-outcome';
 import { hedged } from './hedged';
 import { KeepAliveSender } from './keep-alive-sender';
@@ -104,11 +103,6 @@ interface Lane {
  */
 const HARMLESS_MS = 10_000;
 /**
- * A minimal read whose value is ignored. The client sends it to get a certificate, or to test whether members support
- * the shared state.
- */
-const SMALLEST_READ = { op: 'get', key: '~epoch' } as const;
-/**
  * The minimum number of lease renewals within `request_lifetime_max_ms`. Members forget a client's signing key if it is
  * unused for longer than that time.
  */
@@ -123,12 +117,9 @@ const KEEP_ALIVE_SHARE = { alone: 1 / 4, total: 1 / 2 };
  */
 const ALONE_AFTER_DISK_FULL_MS = 60_000;
 
-/** Returns a request's entry in `parallel_calls`. It is 0 for a request that has not run, and so has no known cost. */
-function adviceIn({ outcome, index }: Placed<EnvelopeOutcome>): unknown {
-  if ('doubt' in outcome) return 0;
-  if (Array.isArray(outcome.advice)) return outcome.advice[index];
-  return 'output' in (outcome.results[index] ?? {}) ? undefined : 0;
-}
+/** Returns a request's entry in `parallel_calls`. A request that has not run has no known cost, and so has none, or 0. */
+const adviceIn = ({ outcome, index }: Placed<EnvelopeOutcome>): unknown =>
+  'advice' in outcome && Array.isArray(outcome.advice) ? outcome.advice[index] : undefined;
 
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
@@ -139,6 +130,7 @@ export class SignedChannel implements Channel {
   readonly id: string;
   readonly members: Members;
   readonly confirmer: EpochConfirmer;
+  readonly served: ServedProtocol;
   readonly renewalMaxMs: number;
   renewedDeadline = 0;
   private readonly swarmId: Digest;
@@ -166,11 +158,13 @@ export class SignedChannel implements Channel {
     this.id = trust.clientId ?? keyId;
     this.swarmId = swarmId(trust.primitives.hash, trust.genesis);
     this.members = new Members(link, closed, () => proofs.epochs.newest);
-    const orderRead = (): Promise<unknown> => this.order(SMALLEST_READ, callLimitsOf({ timeoutMs: HARMLESS_MS }));
+    const orderRead = (limits = callLimitsOf({ timeoutMs: HARMLESS_MS })): Promise<unknown> =>
+      this.order(EPOCH_READ, limits);
     const survey = new EpochSurvey(link, trust, proofs, closed, () => this.confirmer.wake());
     this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
     this.renewalMaxMs = trust.genesis.table.requestLifetimeMaxMs / RENEWALS_PER_LIFETIME;
     const { members, confirmer } = this;
+    this.served = new ServedProtocol({ proofs, confirmer, orderRead });
     const readerId = this.readerId.bind(this);
     const reader = new QuorumReader({ link, trust, proofs, members, swarmId: this.swarmId, confirmer, readerId });
     this.keepAlives = new KeepAliveSender({ members, confirmer, trust, proofs, swarmId: this.swarmId });
@@ -183,10 +177,11 @@ export class SignedChannel implements Channel {
     );
     this.appWindows = new AppWindows(link.runtime?.afterTurn);
     const execute = this.route.bind(this);
-    if (trust.isKeyShared === true) this.keyCheck = new KeyCheck({ keyId, id: this.id, confirmer, proofs, execute });
+    if (trust.isKeyShared === true) this.keyCheck = new KeyCheck({ keyId, id: this.id, execute });
   }
 
   execute(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
+    if (!this.served.isReached) return this.served.require(limits).then(() => this.execute(operation, limits));
     return this.keyCheck?.execute(operation, limits) ?? this.route(operation, limits);
   }
 
@@ -238,19 +233,10 @@ export class SignedChannel implements Channel {
   private async executeIn(lane: Lane, operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
     const { envelopes, as } = lane;
     const request = as === undefined ? operation : { ...operation, as };
-    let value = encodeStateRequest(request);
+    const value = encodeStateRequest(request);
     checkSize(value, requestBytesMax(operation));
     if (!this.confirmer.isPrepared) await this.confirmer.prepare(limits);
-    checkSize(value, stateBytesMaxOf(this.parts.proofs.epochs.newest.table));
-    // A new client learns of a protocol upgrade only in `prepare`, so callers set `unordered` in every protocol.
-    if ('unordered' in request && !supports(this.parts.proofs.epochs.newest.table, 'keepAlives')) {
-      const { unordered: _, ...ordered } = request;
-      value = encodeStateRequest(ordered);
-    }
     if (isRead(operation)) reads.add(value);
-    // The swarm's protocol may be too old for the shared state. Test this with a read first, because the client cannot
-    // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
-    else if (!supports(this.parts.proofs.epochs.newest.table, 'sharedState')) await this.order(SMALLEST_READ, limits);
     let isAlone = operation.op !== 'put' && limits.startMs - this.diskFullAtMs < ALONE_AFTER_DISK_FULL_MS;
     const place = this.appWindows.placeOf(operation, limits);
     for (let terms: SubmitOptions = merged(limits, { wait: true }); ;) {
@@ -289,18 +275,14 @@ export class SignedChannel implements Channel {
   }
 
   /** The client does not know its own role, so it names itself whenever it could be restricted (Spec §17.7). */
-  async readerId(limits: CallLimits, reads: readonly UnorderedRead[] = []): Promise<string | undefined> {
+  readerId(reads: readonly UnorderedRead[] = []): string | undefined {
     // A query gets the reader as its `caller`, which must be the same as if the query were ordered.
-    if (reads.some(({ op }) => op === 'query_app')) return this.id;
-    const { link, proofs } = this.parts;
-    if (link.provenClient === undefined) return undefined;
-    // The swarm may have been upgraded since its genesis.
-    if (!supports(proofs.epochs.newest.table, 'readPermissions')) await this.confirmer.surveyed(limits);
-    return supports(proofs.epochs.newest.table, 'readPermissions') ? link.provenClient : undefined;
+    return reads.some(({ op }) => op === 'query_app') ? this.id : this.parts.link.provenClient;
   }
 
   async prove(key: string, atLeast: number, limits: CallLimits): Promise<KeyAnswer> {
     const { link, proofs, trust } = this.parts;
+    await this.served.require(limits);
     await this.confirmer.surveyed(limits);
     // A proof does not show that the entry is recent.
     return this.members.withFailover({ ...limits, race: UNVERIFIED }, async (options) => {

@@ -44,7 +44,7 @@ type Details = Pick<
  */
 export class StateError extends SwarmError {
   override readonly name = 'StateError';
-  /** If members of protocol 4 or newer rejected the request: the code of the exact cause, such as `not_writer`. */
+  /** If members rejected the request: the code of the exact cause, such as `not_writer`. */
   readonly reason: string | undefined;
   /** The values that the message of `reason` names. Programs should read these, because the wording can change. */
   readonly params: Failure['params'];

@@ -386,7 +386,7 @@ export class SwarmState {
    * Requires an operator key and a genesis.
    *
    * A restricted client can read these keys only if it is in `writers` or `readers`. Other clients read everything.
-   * `readers` requires protocol 4. If you omit it, the namespace keeps its readers.
+   * If you omit `readers`, the namespace keeps its readers.
    */
   async setNamespace(
     prefix: string,

@@ -16,12 +16,6 @@ const SIGNED_POLL: RaceRule<unknown> = { kind: 'poll', counts: (answer) => (answ
 class Cursor {
   private readonly polls: CheckedPolls<Changes>;
   private readonly revisionCheck: RevisionCheck;
-  /**
-   * True while no response has had a revision greater than the initial `after`. This suggests that the swarm may not
-   * have reached `after` yet. A client without a genesis has no other sign of that, because members of version 0.2.0
-   * return no error for such a watch.
-   */
-  private isStuck: boolean | undefined;
 
   constructor(
     private readonly channel: Channel,
@@ -39,15 +33,11 @@ class Cursor {
     const { channel, question } = this;
     const race = this.channel.id === undefined ? undefined : SIGNED_POLL;
     const failover = { race, signal: this.signal, startMs: 0, timeoutMs: Infinity, tryMs: WATCH_WAIT_MS + TRY_MS };
-    const { revision, changes } = await this.revisionCheck.withFailover(
-      this.question.after,
-      failover,
-      (options, suspect) => {
-        if (this.isStuck === true && channel.id === undefined) suspect();
-        return this.polls.poll(question.after, options, (waitMs, each) => askMember(channel, question, waitMs, each));
-      },
+    const { revision, changes } = await this.revisionCheck.withFailover(this.question.after, failover, (options) =>
+      this.polls.poll(question.after, options, (waitMs, each) => askMember(channel, question, waitMs, each)),
     );
-    this.isStuck = this.isStuck !== false && revision <= this.question.after;
+    // A watch waits through any outage, so it checks the protocol only after the members have responded.
+    await channel.served?.require(callLimitsOf({ signal: this.signal }, channel));
     this.question = { ...this.question, after: revision };
     return changes;
   }
@@ -60,7 +50,7 @@ async function askMember(
   options: AskingOptions,
 ): Promise<Changes> {
   const limits = callLimitsOf(options);
-  const question = { ...watched, ...readerField(await channel.readerId?.(limits)) };
+  const question = { ...watched, ...readerField(channel.readerId?.()) };
   const asked = { ...question, wait_ms: waitMs, attest: channel.id !== undefined };
   const answer = await call(channel.members.link, 'watch_state', asked, options);
   return unlessAborted(channel.verifyChanges(question, answer as Changes, limits), options.signal);

@@ -55,7 +55,7 @@ describe('a Byzantine member that forges results with a key from an earlier memb
     ['confirms with f + 1 keys', ({ question }) => link.confirm(question['nonce'], 0, [0, 1])],
     ['confirms with one key twice', ({ question }) => link.confirm(question['nonce'], 0, [0, 1, 1])],
     ['replays an old confirmation', () => link.confirm('a'.repeat(64), 0)],
-    ['pretends to run an older version', () => refuse(404)],
+    ['pretends not to know the call', () => refuse(404)],
     ['replays an old certificate', () => certified(HISTORY.decision(0))],
     ['certifies with f + 1 keys', () => certified(HISTORY.decision(0, { envelope: lastEnvelope(), signers: [0, 1] }))],
     ['responds with null', () => null],

@@ -74,10 +74,7 @@ class Attempts {
  */
 export class EpochConfirmer {
   private confirmedAt: Moment | undefined;
-  /**
-   * The failure of the latest attempt to get a nonce signed by a quorum, if that attempt failed. Either the members'
-   * version does not support this request, or no quorum is available.
-   */
+  /** The failure of the latest attempt to get a nonce signed by a quorum, if that attempt failed. */
   private failed: { readonly endMs: number; readonly cause: unknown } | undefined;
   private readonly waiters = new Set<() => void>();
   private readonly byNonce = new Attempts(RETRY_MS.nonce, () => this.wake());
@@ -139,13 +136,16 @@ export class EpochConfirmer {
 
   /**
    * Waits for an epoch confirmation, but does not require one. Use it only for responses that a full quorum has signed.
-   * Resolves when the epoch is confirmed, when an attempt has just failed at all addresses, or after half of the
-   * timeout.
+   * Resolves when the epoch is confirmed, when an attempt has just failed at all addresses, when `isEnough` returns
+   * true, or after half of the timeout.
    */
-  async surveyed(limits: CallLimits): Promise<void> {
+  async surveyed(limits: CallLimits, isEnough = (): boolean => false): Promise<void> {
     await this.pinReached(limits);
     const isJustSurveyed = (): boolean => performance.now() - (this.failed?.endMs ?? -Infinity) < RETRY_MS.nonce;
-    await this.until({ ...limits, timeoutMs: limits.timeoutMs / 2 }, () => this.renew() || isJustSurveyed());
+    await this.until(
+      { ...limits, timeoutMs: limits.timeoutMs / 2 },
+      () => isEnough() || this.renew() || isJustSurveyed(),
+    );
   }
 
   /**
@@ -225,8 +225,7 @@ export class EpochConfirmer {
   }
 
   private async nextChange(waitMs: number, signal: AbortSignal): Promise<void> {
-    let wake = (): void => undefined;
-    const woken = new Promise<void>((resolve) => (wake = resolve));
+    const { promise: woken, resolve: wake }: PromiseWithResolvers<void> = Promise.withResolvers();
     const timer = setTimeout(wake, waitMs);
     this.waiters.add(wake);
     try {

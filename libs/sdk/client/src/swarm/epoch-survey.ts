@@ -82,7 +82,7 @@ export class EpochSurvey {
     }
   }
 
-  /** Resolves when a quorum of the newest known epoch has certified this client's envelope. Members of every release serve certificates. */
+  /** Resolves when a quorum of the newest known epoch has certified this client's envelope. */
   confirmByCertificate(envelope: Envelope): Promise<void> {
     return firstSuccess(this.addresses().map((address) => () => this.askForCertificate(address, envelope)));
   }

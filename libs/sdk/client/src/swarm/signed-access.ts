@@ -4,6 +4,7 @@ import { type Nonces, noncesFrom } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
 import { call, type SwarmLink } from './links/link';
 import { Proofs } from './proofs';
+import type { ServedProtocol } from './served-protocol';
 import { Submitter } from './submitter';
 import type { Trust } from './trust';
 import { VerifiedLog } from './verified-log';
@@ -16,6 +17,7 @@ export interface SignedAccess {
   readonly submitter: Submitter;
   readonly nonces: Nonces;
   readonly confirmer: EpochConfirmer;
+  readonly served: ServedProtocol;
   readonly log: VerifiedLog;
   readonly stateParts: TicketParts;
 }
@@ -32,5 +34,6 @@ export function createSignedAccess(
   const nonces = noncesFrom(Date.now());
   const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed }, timeoutMs);
   const stateParts = { channel, closed, checks: { trust, proofs } };
-  return { proofs, submitter, nonces, confirmer: channel.confirmer, log: new VerifiedLog(channel, proofs), stateParts };
+  const { confirmer, served } = channel;
+  return { proofs, submitter, nonces, confirmer, served, log: new VerifiedLog(channel, proofs), stateParts };
 }

@@ -2,7 +2,6 @@ import type { ClientSigner } from '@concordat/crypto';
 import {
   canCarryDelegation,
   clientId,
-  supports,
   type Delegation,
   delegationFieldBytes,
   type Request,
@@ -36,7 +35,7 @@ const delegatedSigner = (signer: ClientSigner, as: Delegation): EnvelopeSigner =
 
 /**
  * Chooses the key that signs a proposal (Spec §9.14). Processes that share a key would use each other's nonces, so each
- * client signs with its own session key if the swarm's protocol allows that.
+ * client signs with its own session key.
  *
  * The choice is final. A rejection is not signed, and a Byzantine member can keep an envelope that it claims to have
  * rejected. If the client then signed the value with another key or nonce, that member could have it decided twice.
@@ -62,31 +61,14 @@ export class SignedProposals {
 
   /** Signs and submits a proposal, in one envelope with the others of this event-loop iteration. */
   add(request: Request, terms: SubmitOptions): Promise<Placed<Submitted>> {
+    const { served } = this.access;
+    if (!served.isReached) return served.require(terms).then(() => this.add(request, terms));
     const { createSession, isKeyShared = false } = this.trust;
     if (!isKeyShared || createSession === undefined) return this.own.add(request, terms);
-    if (!this.hasDelegations) return this.addBeforeUpgrade(request, terms);
     const { as, proposer, envelopes } = (this.session ??= this.openSession(createSession()));
     return canCarryDelegation(request, as)
       ? envelopes.add({ ...request, proposer }, terms)
       : this.own.add(request, terms);
-  }
-
-  private get hasDelegations(): boolean {
-    return supports(this.access.proofs.epochs.newest.table, 'delegatedProposals');
-  }
-
-  /** Adds a proposal while the newest known epoch has no delegations. The swarm may have been upgraded since. */
-  private async addBeforeUpgrade(request: Request, terms: SubmitOptions): Promise<Placed<Submitted>> {
-    const { confirmer, proofs } = this.access;
-    if (!confirmer.isPrepared) await confirmer.prepare(terms);
-    if (this.hasDelegations) return this.add(request, terms);
-    try {
-      return await this.own.add(request, terms);
-    } catch (thrown) {
-      // A client whose nonces are rejected gets no certificate, from which it would learn of an upgrade.
-      if (terms.signal?.aborted !== true) void proofs.reach(Infinity);
-      throw thrown;
-    }
   }
 
   private openSession(signer: ClientSigner): Session {

@@ -35,7 +35,7 @@ export function createStateFeatures(parts: TicketParts): StateFeatures {
     tickets: new SwarmTickets(waitingParts, running),
     changes: new SwarmChanges(waitingParts),
     clients: new SwarmClients(parts),
-    apps: new SwarmApps(parts),
+    apps: new SwarmApps(parts.channel),
     app: (name) => createApp(parts, state, name),
     closing: closing.signal,
     close(disconnect) {

@@ -51,15 +51,6 @@ const IN_FLIGHT = { requestsMax: 2_000, bytesMax: 2 * 1024 * 1024 };
 
 const PROVEN: RaceRule<Submitted> = { kind: 'verified', counts: ({ proof }) => proof !== undefined };
 
-/** The first JSON fields of a certificate. Verifiers of version 0.1.0 require this order in a file. */
-const KEY_ORDER = Object.fromEntries(
-  ['format', 'swarm_id', 'epoch', 'table_hash', 'view', 'sequence'].map((key): [string, unknown] => [key, undefined]),
-);
-
-/** Recognizes the error with which a member of version 0.1.0 rejects the field `certificate` over HTTP. */
-const refusesCertificate = (thrown: unknown): boolean =>
-  thrown instanceof RefusedRequest && thrown.code === 'INVALID_FIELD' && thrown.reason.includes('certificate');
-
 /** Submits a client's envelopes. Retries send the same signed requests, so each request is executed at most once. */
 export class Submitter {
   private readonly window: SendWindow;
@@ -179,7 +170,7 @@ export class Submitter {
   ): Promise<Submitted> {
     const limits = { signal, endMs: startMs + timeoutMs + SLACK_MS, tryMs: TRY_MS };
     const attempt = async (options: LinkOptions): Promise<Submitted> => {
-      if (!wait) return this.ask(envelope, false, options);
+      if (!wait) return this.ask(envelope, options);
       const submitted = await this.askForProof(envelope, options);
       const { status } = submitted;
       if (status === 'decided' || status === 'partial') return submitted;
@@ -189,8 +180,8 @@ export class Submitter {
     return tries.withFailover(limits, attempt, wait ? PROVEN : UNVERIFIED);
   }
 
-  private async ask(envelope: Envelope, wait: boolean, options: LinkOptions): Promise<Submitted> {
-    const { status } = (await this.link.ask('submit', { envelope: envelope.bytes, wait }, options)) as Answer;
+  private async ask(envelope: Envelope, options: LinkOptions): Promise<Submitted> {
+    const { status } = (await this.link.ask('submit', { envelope: envelope.bytes, wait: false }, options)) as Answer;
     return { envelope, status, proof: undefined };
   }
 
@@ -198,15 +189,10 @@ export class Submitter {
     let proof: EnvelopeProof | undefined;
     const spread = async (answer: unknown): Promise<boolean> =>
       (proof = await this.proofIn(answer as Answer, envelope)) !== undefined;
-    try {
-      const question = { envelope: envelope.bytes, wait: true, certificate: true };
-      const answer = (await this.link.ask('submit', question, { ...options, spread })) as Answer;
-      proof ??= await this.proofIn(answer, envelope);
-      return { envelope, status: proof === undefined ? answer.status : 'decided', proof };
-    } catch (thrown) {
-      if (refusesCertificate(thrown)) return this.ask(envelope, true, options);
-      throw thrown;
-    }
+    const question = { envelope: envelope.bytes, wait: true, certificate: true };
+    const answer = (await this.link.ask('submit', question, { ...options, spread })) as Answer;
+    proof ??= await this.proofIn(answer, envelope);
+    return { envelope, status: proof === undefined ? answer.status : 'decided', proof };
   }
 
   private async proofIn(
@@ -218,12 +204,7 @@ export class Submitter {
     // Override the member's values with the fields that the client already knows. Drop `decided_value`, because this
     // certificate is reused for every request in the envelope.
     const own = { proposal_id: id, request_index: 0, envelope: toBase64Url(envelope.bytes) };
-    const { decided_value: _value, ...certificate } = {
-      ...KEY_ORDER,
-      ...own,
-      ...reported,
-      ...own,
-    } as DecisionCertificate;
+    const { decided_value: _value, ...certificate } = { ...reported, ...own } as DecisionCertificate;
     try {
       const { committed_by: committedBy } = await this.proofs.check(certificate, id);
       // The certificate covers the batch's time, but not the member's list `certified`. Check each listed request

@@ -183,18 +183,6 @@ describe('the consensus client', () => {
     await expect(client.decide(1)).rejects.toMatchObject({ status: 'expired' });
   });
 
-  it('returns the fields of a certificate in the same order as members do', async () => {
-    const { client } = scene();
-    const { certificate, proposalId } = await client.decide(1);
-    expect(Object.keys(certificate)).toEqual(Object.keys((await client.decision(proposalId)).certificate));
-  });
-
-  it('fetches the certificate separately from a version 0.1.0 member', async () => {
-    const { client, link } = scene(new RefusedRequest(400, 'INVALID_FIELD', 'certificate is not a known field'));
-    expect((await client.decide(1)).value).toBe(1);
-    expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
-  });
-
   it('retries a decision lookup after an UNKNOWN_PROPOSAL error only if it submitted that proposal itself', async () => {
     const unknown = new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here');
     const { client } = scene(undefined, unknown, undefined, unknown);

@@ -54,7 +54,6 @@ export async function renewedDeadline(refusal: unknown, call: RefusedCall, sourc
   };
   const health = ((await answerTo(sources.health())) ?? {}) as Readonly<Record<string, unknown>>;
   const { time, time_decided_in: origin } = health;
-  // Members of earlier releases do not report their time.
   if (!isTime(time)) throw refusal;
   const behindMs = time - (sources.now ?? Date.now)();
   const expiresAt = Math.floor(time + timeoutMs - elapsedMs());

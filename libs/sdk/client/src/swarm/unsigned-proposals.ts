@@ -36,8 +36,7 @@ const malformed = (): Error => new UnknownOutcomeError([new UnreachableError("a 
 
 /**
  * Restores the full certificate of each result. To save space, each certificate in the response omits the fields that
- * it shares with the previous one. The order of the fields is preserved, because verifiers of version 0.1.0 depend on
- * it.
+ * it shares with the previous one.
  */
 function withEnvelopes(results: Results): Results {
   const raw: unknown = results;
@@ -107,7 +106,7 @@ export class UnsignedProposals {
       try {
         return withEnvelopes(((await this.send('propose_many', values, terms)) as AnswerOf<'propose_many'>).results);
       } catch (thrown) {
-        // Each caller retries alone: one of the values may be invalid, or the member may be of version 0.1.0.
+        // Each caller retries alone, because one of the values may be invalid.
         if (isRefusal(thrown) && thrown.status < 429) return undefined;
         throw thrown;
       }

@@ -3,16 +3,15 @@ import { appFunctions } from '../apps/app-functions';
 import { SwarmApps } from '../apps/swarm-apps';
 import type { AppModule, UntypedModule } from '../apps/types';
 import { checkOptions, checkSurplus } from '../options/check-options';
-import { order } from '../state/channel';
-import type { RequestParts } from '../state/protocol-check';
+import { type Channel, order } from '../state/channel';
 import { directStore } from './direct-store';
 import { LocalMember } from './local-member';
 import type { TestApp, TestAppOptions, TestTerms } from './types';
 
 /** Connects the client's own code to the member, so that a request is checked and fails as on a swarm. */
-function partsOf(member: LocalMember, caller: string | null): RequestParts {
+function channelOf(member: LocalMember, caller: string | null): Pick<Channel, 'execute'> {
   const execute = (request: StateOperation): Promise<AtRevision> => Promise.resolve(member.execute(request, caller));
-  return { channel: { execute } };
+  return { execute };
 }
 
 /** Other values would fail with a message about the module's syntax, or about a field of the request. */
@@ -44,10 +43,10 @@ export async function testApp<Module extends AppModule = UntypedModule>(
     checkSurplus('testApp.as', extra);
     if (caller !== null && (typeof caller !== 'string' || !/^[!-~]{1,64}$/.test(caller)))
       throw new TypeError("caller: must be null, or 1 to 64 ASCII characters without spaces, such as 'alice'");
-    const parts = partsOf(member, caller);
+    const channel = channelOf(member, caller);
     // Sealing turns an assignment such as `app.caller = 'alice'` into an error.
     return Object.seal({
-      ...appFunctions<Rules>(name, 'testApp', (request, limits) => order(parts.channel, request, limits)),
+      ...appFunctions<Rules>(name, 'testApp', (request, limits) => order(channel, request, limits)),
       store,
       get time() {
         return member.time;
@@ -72,7 +71,7 @@ export async function testApp<Module extends AppModule = UntypedModule>(
           lonePause: false,
           callers: 'anybody',
         } as const;
-        quotaBytes = (await new SwarmApps(parts).deploy(name, next, all)).quota_bytes;
+        quotaBytes = (await new SwarmApps(channel).deploy(name, next, all)).quota_bytes;
         return appFor(caller);
       },
     });

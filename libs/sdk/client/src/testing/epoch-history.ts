@@ -10,6 +10,7 @@ import {
   memberIndex,
   millis,
   nodeId,
+  PROTOCOL_VERSION,
   sequence,
   swarmId,
   view,
@@ -53,8 +54,8 @@ export class EpochHistory {
   readonly tables: readonly EpochTable[];
   private readonly privateKeys = new Map<string, KeyPair['privateKey']>();
 
-  /** The swarm is founded with `protocol`, and has `laterProtocol` from epoch 1 on. */
-  constructor(seed = 'a', protocol = 1, laterProtocol = protocol) {
+  /** The swarm is founded with `protocol`, and has `laterProtocol` from `laterEpoch` on. */
+  constructor(seed = 'a', protocol = PROTOCOL_VERSION, laterProtocol = protocol, laterEpoch = 1) {
     const first = createEpochTable({
       protocol,
       checkpointInterval: 8,
@@ -77,7 +78,7 @@ export class EpochHistory {
     grown.push((grown[2] ?? []).map((member, index) => ({ ...member, isolated: index === 3 })));
     this.tables = grown.map((members, index) => ({
       ...first,
-      members: index === 0 ? members : members.map((member) => ({ ...member, protocol: laterProtocol })),
+      members: index < laterEpoch ? members : members.map((member) => ({ ...member, protocol: laterProtocol })),
       epoch: epoch(index),
       baseSequence: sequence(BOUNDARIES[index] ?? 0),
     }));

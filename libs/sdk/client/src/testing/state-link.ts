@@ -7,9 +7,11 @@ import {
   digest,
   type Envelope,
   fromBase64Url,
+  isServed,
   memberIndex,
   nodeId,
   proposalId,
+  PROTOCOL_VERSION,
   protocolOf,
   sequence,
   stateDigest,
@@ -74,7 +76,7 @@ export type MemberBehavior = (asked: Asked) => Promise<unknown>;
 const suite = signatureSuite('ed25519');
 const MEMBERS = 4;
 /** The keys of all members across four epochs. */
-export const HISTORY = new EpochHistory('a', 2);
+export const HISTORY = new EpochHistory();
 /** The key pair of a test operator. The shared state accepts this operator, although the genesis does not list it. */
 export const OPERATOR = suite.generate();
 
@@ -120,7 +122,7 @@ export class StateLink implements SwarmLink {
 
   /** `protocol` selects the rules of the shared state. Clients know only the protocol of `history`. */
   constructor(
-    protocol = 2,
+    protocol = PROTOCOL_VERSION,
     private readonly history = HISTORY,
     private readonly sandbox?: Sandbox,
   ) {
@@ -288,10 +290,13 @@ export class StateLink implements SwarmLink {
     return result;
   }
 
-  /** Expires a lease by executing expiry votes from two members. */
+  /** Expires a lease by executing the expiry votes of a quorum. */
   expire(id: number): void {
-    for (const node of ['n0', 'n2'])
-      this.run({ op: 'expire', leases: [[id, this.state.leases.get(id)?.renewals ?? 0]] }, node);
+    const leases = [[id, this.state.leases.get(id)?.renewals ?? 0]] as const;
+    for (const node of ['n0', 'n1', 'n2']) {
+      this.run({ op: 'begin_votes', run_id: 'a'.repeat(16) }, node);
+      this.run({ op: 'expire', leases, epoch: 0, generation: 1 }, node);
+    }
   }
 
   /** Executes a request that the operator has signed, or another key. */
@@ -456,6 +461,12 @@ export class StateLink implements SwarmLink {
 export const compacted = (least: number): RefusedRequest =>
   new RefusedRequest(410, 'COMPACTED', 'state.watch: too late', 'too late', { compacted: least });
 
-/** Returns a link to a swarm whose genesis has the given protocol. `upgrade` takes it to `laterProtocol`. */
-export const linkOfProtocol = (protocol: number, laterProtocol = protocol): StateLink =>
-  new StateLink(protocol, new EpochHistory('a', protocol, laterProtocol));
+/**
+ * Returns a link to a swarm whose genesis has the given protocol. `upgrade` takes it to `laterProtocol`. Clients refuse
+ * a protocol that is not served, so they then see epoch 1 at once, while the state follows the old rules until `upgrade`.
+ */
+export function linkOfProtocol(protocol: number, laterProtocol = protocol): StateLink {
+  const link = new StateLink(protocol, new EpochHistory('a', protocol, laterProtocol));
+  if (!isServed(protocol)) link.epoch = 1;
+  return link;
+}

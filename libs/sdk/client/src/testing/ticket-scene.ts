@@ -1,9 +1,8 @@
-import { DAY_MS, PROTOCOL_VERSION } from '@concordat/protocol';
+import { DAY_MS } from '@concordat/protocol';
 import type { PolicyTerms, Ticket } from '@concordat/shared-state';
 import type { SwarmClient } from '../swarm/swarm-client';
 import type { TicketRequest } from '../tickets/types';
 import type { TicketTable } from '../tickets/transaction-store';
-import { EpochHistory } from './epoch-history';
 import { StateLink } from './state-link';
 
 export interface Payment {
@@ -20,14 +19,12 @@ export const unavailable = (why = ''): object => ({
   ticket: { state: 'done' },
 });
 
-const CURRENT = new EpochHistory('a', PROTOCOL_VERSION);
-
 /** A swarm with an agent and an executor (`payer`). Tickets need no votes, and are granted if the budget allows. */
 export class TicketScene {
   readonly agent: SwarmClient;
   readonly payer: SwarmClient;
 
-  constructor(readonly link = new StateLink(PROTOCOL_VERSION, CURRENT)) {
+  constructor(readonly link = new StateLink()) {
     this.agent = link.client();
     this.payer = link.client();
     this.link.operate({ op: 'set_budget', name: 'money', limit: 1000 });

@@ -1,6 +1,5 @@
 import { DAY_MS } from '@concordat/protocol';
-import { EpochHistory } from '../testing/epoch-history';
-import { OPERATOR, StateLink } from '../testing/state-link';
+import { linkOfProtocol, OPERATOR, StateLink } from '../testing/state-link';
 import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import type { SwarmTickets } from './swarm-tickets';
 import { transactionStore } from './transaction-store';
@@ -31,15 +30,10 @@ describe('a policy that takes the cost from the arguments', () => {
     await expect(pay(91, effect)).rejects.toMatchObject({ code: 'ARGUMENTS_DIFFER' });
     expect(effect).not.toHaveBeenCalled();
   });
-
-  it('cannot be set before protocol 4', async () => {
-    const terms = { name: 'p', kinds: [], requesters: [], executors: [], rule: 0, cost_from: '/cents' };
-    await expect(new StateLink(3).client().tickets.setPolicy(terms)).rejects.toThrow('requires protocol 4');
-  });
 });
 
 describe.each([6, 7])('in protocol %i', (protocol) => {
-  const sceneOf = (): TicketScene => new TicketScene(new StateLink(protocol, new EpochHistory('a', protocol)));
+  const sceneOf = (): TicketScene => new TicketScene(linkOfProtocol(protocol));
   const REFUSED = {
     code: 'INVALID_FIELD',
     reason: 'cost_required',
@@ -68,13 +62,4 @@ describe.each([6, 7])('in protocol %i', (protocol) => {
       remember_ms: 400 * DAY_MS,
     });
   });
-});
-
-it('before protocol 5, a policy cannot have a `keep_ms` below 30 days', async () => {
-  const { tickets } = new StateLink(4, new EpochHistory('a', 4)).client(OPERATOR.privateKey);
-  const terms = { name: 'p', kinds: [], requesters: [], executors: [], rule: 0 };
-  await expect(tickets.setPolicy({ ...terms, keep_ms: 30 * DAY_MS - 1 })).rejects.toThrow(
-    /keep_ms below 30 days requires protocol 5.*member upgrade/,
-  );
-  expect(await tickets.setPolicy({ ...terms, keep_ms: 30 * DAY_MS })).toMatchObject({ keep_ms: 30 * DAY_MS });
 });

@@ -14,24 +14,17 @@ async function afterRejection(protocol: number): Promise<{ scene: TicketScene; f
 }
 
 describe('tickets.rejections', () => {
-  it.each([2, 4, 5, 6])('finds the rejection of an earlier ticket in protocol %i', async (protocol) => {
-    const { scene, first, second } = await afterRejection(protocol);
+  it('finds the rejection of an earlier ticket', async () => {
+    const { scene, first, second } = await afterRejection(6);
     const vote = { ticket: first.id, state: 'revoked', action: 'same', voter: scene.payer.tickets.id, reason: 'fraud' };
     for (const subject of [second, second.id])
       expect(await scene.payer.tickets.rejections(subject)).toMatchObject({ votes: [vote], complete: true });
   });
 
-  it('says that it is incomplete behind five pages of later tickets, until the upgrade to protocol 6', async () => {
+  it('says that it is incomplete until the members have indexed the tickets of a migrated swarm', async () => {
     const { scene, first, second } = await afterRejection(5);
-    const bury = (from: number, count: number) =>
-      Promise.all(
-        Array.from({ length: count }, (_, at) => scene.ask({ key: `k${from + at}`, arguments: 'x'.repeat(16_000) })),
-      );
-    await bury(0, 32);
-    expect(await scene.payer.tickets.rejections(second)).toMatchObject({ votes: [{}], complete: true });
-    await bury(32, 9);
-    expect(await scene.payer.tickets.rejections(second)).toEqual({ votes: [], omitted: 0, complete: false });
     scene.link.upgrade();
+    expect(await scene.payer.tickets.rejections(second)).toEqual({ votes: [], omitted: 0, complete: false });
     scene.link.operate({ op: 'put', key: 'first-write', value: '' });
     expect(await scene.payer.tickets.rejections(second)).toMatchObject({
       votes: [{ ticket: first.id }],

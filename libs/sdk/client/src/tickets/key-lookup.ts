@@ -1,4 +1,3 @@
-import { supports } from '@concordat/protocol';
 import { keysOf, type Policy, unusableKeys } from '@concordat/shared-state';
 import { SwarmClients } from '../clients/swarm-clients';
 import type { CallOptions } from '../state/types';
@@ -23,9 +22,7 @@ export async function lookUpKeys(
   policy: Policy | undefined,
   options: CallOptions,
 ): Promise<ApproverKeys> {
-  const table = parts.checks?.proofs.epochs.newest.table;
-  if (policy === undefined || (table !== undefined && !supports(table, 'admittedClients')))
-    return { unusable: [], canChange: false };
+  if (policy === undefined) return { unusable: [], canChange: false };
   const clients = new SwarmClients(parts);
   try {
     const records = (await clients.getMany(policy.approvers.flatMap(keysOf), options)).filter((each) => each !== null);

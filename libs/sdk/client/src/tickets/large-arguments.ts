@@ -9,7 +9,7 @@ import {
 } from '@concordat/shared-state';
 import { callLimitsOf, type Channel, type Outcome } from '../state/channel';
 import { leftMs } from '../state/members';
-import { checkedRequest, hasCode, StateError } from '../state/state-error';
+import { checkedRequest, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { UnprovenError } from '../swarm/errors';
 import { SendWindow } from '../swarm/send-window';
@@ -46,22 +46,17 @@ export function createSenders(
   };
 }
 
-const tooLarge = (bytes: number, max: number, rest: string): StateError =>
-  new StateError('INVALID_FIELD', `arguments: have ${bytes} bytes as JSON, but the limit is ${max} bytes ${rest}`, {
-    limit: 'arguments_bytes',
-    max,
-  });
-
 /** Returns the size of canonical arguments in bytes. Throws a StateError if no swarm can store them. */
 export function checkedArgumentsSize(text: string): number {
   const bytes = utf8Length(text);
-  if (bytes <= TICKET_BOUNDS.largeArgumentBytes) return bytes;
-  throw tooLarge(bytes, TICKET_BOUNDS.largeArgumentBytes, '(1 MiB): split the action into smaller ones');
+  const max = TICKET_BOUNDS.largeArgumentBytes;
+  if (bytes <= max) return bytes;
+  throw new StateError(
+    'INVALID_FIELD',
+    `arguments: have ${bytes} bytes as JSON, but the limit is ${max} bytes (1 MiB): split the action into smaller ones`,
+    { limit: 'arguments_bytes', max },
+  );
 }
-
-/** Returns true if the members do not know the field `parts`, which protocol 3 introduced. */
-const isBeforeParts = (thrown: unknown): boolean =>
-  hasCode(thrown, 'INVALID_FIELD') && /\bparts\b/.test((thrown as StateError).message);
 
 /**
  * Requests a ticket whose arguments are the canonical JSON `text`. Large arguments are uploaded only when the members
@@ -76,12 +71,6 @@ export async function askWithArguments(sender: ArgumentsSender, request: Ask, te
     try {
       return (await execute(ask)) as Outcome<'ask'>;
     } catch (thrown) {
-      if (isBeforeParts(thrown))
-        throw tooLarge(
-          bytes,
-          TICKET_BOUNDS.argumentBytes,
-          '(16 KiB) until the swarm uses protocol 3: see `concordat member upgrade`',
-        );
       const missing = thrown instanceof StateError ? thrown.missing : undefined;
       if (missing === undefined || round === UPLOAD_ROUNDS_MAX) throw thrown;
       await Promise.all(uploads.filter((_, index) => missing.includes(index)).map((upload) => execute(upload)));

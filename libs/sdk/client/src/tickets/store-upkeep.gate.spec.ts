@@ -6,7 +6,6 @@ import type { Ticket } from '@concordat/shared-state';
 import type { RequireApprovalOptions } from '../approvals/approval-options';
 import { requireApproval } from '../approvals/require-approval';
 import { requireApproval as protectTool } from '../frameworks/ai-sdk';
-import { StateLink } from '../testing/state-link';
 import { PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
 import { PRUNED_MAX } from './store-upkeep';
@@ -20,12 +19,13 @@ const { now } = Date;
 
 /** The process remembers `keep_ms` by the policy's version, and all scenes have one swarm id. */
 function policy(keepMs = 30 * DAY_MS, terms = {}): void {
-  for (let count = ++version; count > 0; count--) scene.policy({ keep_ms: keepMs, life_ms: 60_000 + count, ...terms });
+  for (let count = ++version; count > 0; count--)
+    scene.policy({ keep_ms: keepMs, remember_ms: 0, life_ms: 60_000 + count, ...terms });
 }
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'concordat-upkeep-'));
-  scene = new TicketScene(new StateLink(4));
+  scene = new TicketScene();
   policy();
   effect = jest.fn<unknown, [unknown]>(() => 'paid');
   jest.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -35,11 +35,15 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Sets the local clock and the log time to so many days from now. */
+/**
+ * Sets the local clock and the log time to so many days from now. The policy then begins to remember keys, as in a swarm
+ * that is migrated after it has forgotten some.
+ */
 function day(local: number, log = local): void {
   jest.spyOn(Date, 'now').mockImplementation(() => now() + local * DAY_MS);
   scene.link.aheadMs = (log - local) * DAY_MS;
   scene.link.operate({ op: 'put', key: 'day', value: String(local) });
+  policy(30 * DAY_MS, { remember_ms: undefined });
 }
 
 const protect = (options: RequireApprovalOptions<[unknown]>) =>

@@ -1,21 +1,15 @@
-import {
-  originId,
-  portableHash,
-  swarmId,
-  protocolOf,
-  supports,
-  utf8Length,
-  type ProtocolFeature,
-} from '@concordat/protocol';
+import { originId, portableHash, swarmId, protocolOf, supports, utf8Length } from '@concordat/protocol';
 import {
   type Ask,
   type EarlierRejections,
   type Halt,
   type HaltScope,
   missingCost,
+  NOT_SEARCHED,
   omissionMessage,
   type Policy,
   type PolicyTerms,
+  rejectionsQuestion,
   repeatsTicket,
   resultDigest,
   type Ticket,
@@ -30,13 +24,11 @@ import type { LoopParts } from '../actions/loop-client';
 import { currentPolicy } from '../actions/replaced-approvers';
 import { checkObject, checkOptions } from '../options/check-options';
 import { callOptionsOf, type Channel, order } from '../state/channel';
-import { checkProtocol } from '../state/protocol-check';
 import { RunningWork } from '../state/running-work';
 import { checkedRequest, checkRevision, invalid, StateError, stateErrorOf } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText, checkAction } from './action-digest';
 import { awaitApproval } from './await-approval';
-import { earlierRejections } from './earlier-rejections';
 import { fetchReceipt } from './fetch-receipt';
 import { lookUpKeys } from './key-lookup';
 import { type ArgumentsSender, askWithArguments, createSenders, readArguments } from './large-arguments';
@@ -207,8 +199,8 @@ export class SwarmTickets {
   }
 
   /**
-   * Resolves with the ticket that has this kind and idempotency key, or with null if there is none. From protocol 5 on,
-   * the ticket is `partial` if it has shrunk, or is hidden from this client.
+   * Resolves with the ticket that has this kind and idempotency key, or with null if there is none. The ticket is
+   * `partial` if it has shrunk, or is hidden from this client.
    */
   async find(kind: string, key: string, options: FindTicketOptions = {}, ...surplus: []): Promise<Ticket | null> {
     checkOptions('tickets.find', options, surplus);
@@ -216,7 +208,7 @@ export class SwarmTickets {
     const question = { op: 'find_ticket', kind, key } as const;
     const { ticket } = await order(this.channel, question, options);
     const { action } = options;
-    // Older protocols reject the fields of an action. A partial ticket shows that the swarm accepts them.
+    // Only a partial ticket needs the action's digest, which is a hash of up to 1 MiB.
     if (ticket?.partial === undefined || action === undefined) return ticket;
     const digest = actionDigest({ ...action, kind });
     return (await order(this.channel, { ...question, resource: action.resource, digest }, options)).ticket;
@@ -224,7 +216,7 @@ export class SwarmTickets {
 
   /**
    * Finds the tickets of an action under any key: its three newest runs, its three newest waiting tickets, and all
-   * `started` and `unsure` tickets whose arguments are the same or differ only by additional fields. Requires protocol 5.
+   * `started` and `unsure` tickets whose arguments are the same or differ only by additional fields.
    *
    * If you pass a ticket, the result omits it. Arguments above 16 KiB must be the same, unless you pass their ticket.
    *
@@ -241,7 +233,6 @@ export class SwarmTickets {
   ): Promise<EqualTickets> {
     checkOptions('tickets.equal', options, surplus);
     const question = { ...equalQuestion(subject), ignore: options.ignore, by_position: options.byPosition };
-    await this.requireProtocol('equalSearch', 'finding equal actions', options);
     // A ticket that ends between two pages can be on both.
     const byId = new Map<number, Ticket>();
     for (let before: number | undefined; ;) {
@@ -260,7 +251,7 @@ export class SwarmTickets {
    * Finds the votes against other tickets that have this ticket's action or key, among the tickets that this client may
    * read. Check them before you approve: a call requests a new ticket if a rejected one lapses.
    *
-   * Before protocol 6, only the newest tickets of the kind are searched, and `complete` is false if there are more.
+   * `complete` is false if the search was cut short, or while members still index the tickets of a migrated swarm.
    *
    * @example
    * ```ts
@@ -276,7 +267,8 @@ export class SwarmTickets {
     checkOptions('tickets.rejections', options, surplus);
     const isWhole = typeof ticketOrId === 'object' && ticketOrId.partial === undefined;
     const id = typeof ticketOrId === 'object' ? ticketOrId.id : ticketOrId;
-    return earlierRejections(this, this.channel, isWhole ? ticketOrId : await this.get(id, options), options);
+    const question = rejectionsQuestion(isWhole ? ticketOrId : await this.get(id, options));
+    return (await order(this.channel, { op: 'equal_tickets', ...question }, options)).rejections ?? NOT_SEARCHED;
   }
 
   /**
@@ -387,7 +379,6 @@ export class SwarmTickets {
     checkOptions('the end of a ticket', end);
     const { outcome, cost, result, reason } = end;
     const early = end.early === true ? true : undefined;
-    if (early) await this.requireProtocol('earlySettlement', 'settling a ticket early', options);
     const digest = result === undefined ? undefined : resultDigest(portableHash, result);
     return (
       await order(
@@ -440,23 +431,6 @@ export class SwarmTickets {
     // Members of protocol 6 have another default.
     const terms = withRememberMs(given);
     const condition = options.ifVersion === undefined ? undefined : { if_version: options.ifVersion };
-    if ((terms.remember_ms ?? terms.shrink_early) !== undefined)
-      await this.requireProtocol(
-        'keyRecords',
-        'a policy with remember_ms, shrink_early or a keep_ms below 30 days',
-        options,
-      );
-    if ((terms.cost_from ?? terms.tiers ?? terms.unit) !== undefined)
-      await this.requireProtocol('derivedCosts', 'a policy with cost_from, tiers or a unit', options);
-    // The terms are not validated yet.
-    if ([terms.approvers].flat().some((each) => each?.keys !== undefined))
-      await this.requireProtocol('approverKeys', 'an approver with other keys', options);
-    if (condition !== undefined)
-      await this.requireProtocol(
-        'conditionalPolicies',
-        'changing a policy without replacing concurrent changes',
-        options,
-      );
     if (options.replace !== true) await this.refuseWeakening(terms, callOptionsOf(options));
     return (await order(this.channel, { ...terms, ...condition, version: undefined, op: 'set_policy' }, options))
       .policy;
@@ -494,11 +468,10 @@ export class SwarmTickets {
 
   /**
    * Starts a new window of a budget now: `spent` becomes 0, and reservations are kept. Use it when a wrong date keeps
-   * the window from ending. Requires an operator key and protocol 5.
+   * the window from ending. Requires an operator key.
    */
   async restartBudget(name: string, options: CallOptions = {}, ...surplus: []): Promise<TicketBudget> {
     checkOptions('tickets.restartBudget', options, surplus);
-    await this.requireProtocol('budgetRestarts', 'restarting a budget', options);
     return (await order(this.channel, { op: 'restart_budget', name }, options)).budget;
   }
 
@@ -550,9 +523,5 @@ export class SwarmTickets {
   async halts(options: CallOptions = {}, ...surplus: []): Promise<readonly Halt[]> {
     checkOptions('tickets.halts', options, surplus);
     return (await order(this.channel, { op: 'list_halts' }, options)).halts;
-  }
-
-  private requireProtocol(feature: ProtocolFeature, subject: string, options: CallOptions): Promise<void> {
-    return checkProtocol(this.parts, { feature, text: `${subject} requires` }, options);
   }
 }

@@ -1,5 +1,5 @@
 import { NO_DIGEST, type Ticket } from '@concordat/shared-state';
-import { linkOfProtocol, OPERATOR, requestsIn } from '../testing/state-link';
+import { requestsIn } from '../testing/state-link';
 import { PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { actionDigest } from './action-digest';
 import type { TicketRequest } from './types';
@@ -29,8 +29,7 @@ describe('tickets.find', () => {
       expect(await find(other)).toMatchObject({ id, state: 'done', digest: NO_DIGEST });
   });
 
-  it('accepts an action before protocol 5', async () => {
-    scene = new TicketScene(linkOfProtocol(4));
+  it('returns a whole ticket unchanged for its action', async () => {
     const ticket = await done('key');
     expect(await scene.agent.tickets.find('pay', 'key', { action: ACTION })).toEqual(ticket);
   });
@@ -81,18 +80,4 @@ it('tickets.wait fails for a hidden ticket, whose changes it cannot see', async 
   await expect(tickets.wait(hidden!, { until: ['done'], waitMs: 1000 })).rejects.toMatchObject({
     code: 'UNKNOWN_TICKET',
   });
-});
-
-it('the features of protocol 5 name that protocol until the swarm is upgraded', async () => {
-  scene = new TicketScene(linkOfProtocol(4, 5));
-  const { tickets } = scene.link.client(OPERATOR.privateKey);
-  const terms = { name: 'new', kinds: ['new'], requesters: 'anybody', rule: 0, executors: [tickets.id!] } as const;
-  const calls = [
-    () => tickets.equal(ACTION),
-    () => tickets.setPolicy({ ...terms, remember_ms: 0 }),
-    () => tickets.setPolicy({ ...terms, shrink_early: true }),
-  ];
-  for (const call of calls) await expect(call()).rejects.toThrow('requires protocol 5, but this swarm uses protocol 4');
-  scene.link.upgrade();
-  for (const call of calls) await call();
 });

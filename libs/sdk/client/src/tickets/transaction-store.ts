@@ -149,8 +149,7 @@ export class TicketRows<Transaction> {
     const effect = (): Promise<StoredOutcome> => classifyingFailure(transaction, () => work(transaction), isIntact);
     const stored = (await this.refusal(transaction)) ?? (await effect());
     if (!marksBegun && (await this.read(transaction)) !== undefined) {
-      // Another call has stored an outcome despite the lock rows. This happens if that call runs version 0.2.0, which
-      // ignores them, or if the table has no primary key.
+      // Another call has stored an outcome despite the lock rows. This happens if the table has no primary key.
       this.mayHaveLost = true;
       throw new SwarmError('another call has committed this ticket meanwhile: this run is rolled back');
     }

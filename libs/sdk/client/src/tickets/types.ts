@@ -59,7 +59,7 @@ export interface TicketEnd {
   readonly reason?: string | undefined;
   /**
    * Lets operators settle an `unsure` ticket before its `use_by`, which a wrong date can put far into the future. First
-   * make sure that no resource accepts the receipt. The ticket key stays used until `use_by`. Requires protocol 5.
+   * make sure that no resource accepts the receipt. The ticket key stays used until `use_by`.
    */
   readonly early?: boolean | undefined;
 }
@@ -84,7 +84,7 @@ export interface EqualTickets {
   readonly tickets: readonly Ticket[];
   /** True if the action has more tickets that have run or wait. */
   readonly more: boolean;
-  /** False while the members still index the tickets that ended before the upgrade to protocol 5. */
+  /** False while the members still index the tickets of a migrated swarm. */
   readonly indexed: boolean;
 }
 
@@ -128,7 +128,7 @@ export type HaltTarget = { readonly kind: string } | { readonly agent: string } 
 
 /** The options of `setPolicy`. */
 export interface SetPolicyOptions extends CallOptions {
-  /** Rejects a change with `CONFLICT` unless the policy has this version. 0 means no policy. Needs protocol 4. */
+  /** Rejects a change with `CONFLICT` unless the policy has this version. 0 means no policy. */
   readonly ifVersion?: number | undefined;
   /** Lets omitted terms return to their defaults, even if that weakens the policy. Default: false. */
   readonly replace?: boolean | undefined;

@@ -65,7 +65,7 @@ export class AccessRefusals {
   /** Returns the cause of the call's failure, or undefined if a member that did not respond may accept the client. */
   cause(): RefusedAccess | undefined {
     const ofToken = this.tokenServers.flatMap((server) => this.byServer.get(server) ?? []);
-    // Before protocol 4, and until an admission is ordered, other members do not know a client whose token is valid.
+    // Until an admission is ordered, other members do not know a client whose token is valid.
     const counted = this.withCode(this.tokenServers.length > 0 ? SWARM_WIDE : [...SWARM_WIDE, 'UNAUTHENTICATED']);
     if (ofToken.length === 0 && counted.length <= this.f && this.byServer.size < this.size) return undefined;
     const confirmed =
