@@ -157,7 +157,7 @@ const MEMBER_LAYERS = [
   ['identity', 'disk'],
   ['events', 'peers', 'telemetry'],
   ['requests', 'control'],
-  ['swarm-key'],
+  ['swarm-key', 'migration'],
   ['ballots', 'state'],
   ['member'],
   ['api'],

@@ -91,6 +91,7 @@ export class LoneMember implements MemberPort {
   readonly drainBacklog = () => Promise.resolve();
   readonly decidedUpTo: MemberPort['decidedUpTo'] = (sequence) => this.totals.upTo(sequence);
   readonly stableCheckpoint = () => this.replica.stableCheckpoint();
+  readonly migrationSignatures: MemberPort['migrationSignatures'] = () => [];
   readonly waitingEnvelope: MemberPort['waitingEnvelope'] = (id) => this.replica.waitingEnvelope(id);
   readonly evidence = () => this.replica.evidence();
   readonly logHeads = () => refuse('audit logs');

@@ -103,6 +103,7 @@ export const API_PROBES: Readonly<Record<OperationName, Probe<Known> | 'example'
   get_checkpoint: 'example',
   get_compact_certificate: { ...PROPOSAL, reveals: false },
   get_partial_signature: 'example',
+  approve_migration: 'example',
   list_ballots: revealing(),
   open_ballot: 'example',
   get_ballot: revealing(({ ballot }) => [{ ballot }]),

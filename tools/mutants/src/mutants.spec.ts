@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { patched } from '../patch.cjs';
 import { MUTANTS } from '../table/index.mjs';
+import { MIGRATION_RULES } from '../table/migration.mjs';
 import { SLOW_LEADERS } from '../table/slow-leaders.mjs';
 import { SPLIT_STATES } from '../table/split-states.mjs';
 import { TRANSIT } from '../table/transit.mjs';
@@ -70,7 +71,7 @@ describe('the table of mutants (deliberate bugs)', () => {
 
   it('has the simulator detect most mutants of the engines, membership and catch-up', () => {
     // A random schedule has no bound on throughput, and all its members run one build.
-    const undetectable = new Set<unknown>([...SLOW_LEADERS, ...TRANSIT, ...SPLIT_STATES]);
+    const undetectable = new Set<unknown>([...SLOW_LEADERS, ...TRANSIT, ...SPLIT_STATES, ...MIGRATION_RULES]);
     const scheduled = MUTANTS.filter(
       (mutant) =>
         !undetectable.has(mutant) && !BESIDE_SCHEDULES.some((each) => `${mutant.section}.`.startsWith(`${each}.`)),

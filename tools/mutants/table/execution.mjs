@@ -290,14 +290,14 @@ export const EXECUTION = [
     name: 'halted-member-serves-calls',
     section: '9',
     rule: 'A halted member signs nothing for its callers.',
-    patches: [patch('node/api/scheduled', 'checkNotHalted(member, name);', '')],
+    patches: [patch('node/api/scheduled', 'checkServed(member, name);', '')],
     killers: [test('node/access/member-access', 'signs no confirmation, and opens no WebSocket')],
   },
   {
     name: 'halted-member-serves-later-history',
     section: '9',
     rule: 'A halted member serves no decision after its state.',
-    patches: [patch('node/api/while-halted', ' && !halt.wasExecuted', '')],
+    patches: [patch('node/api/served-calls', ' && !halt.wasExecuted', '')],
     killers: [test('node/access/member-access', 'serves its history only if no stored decision follows its state')],
   },
   {

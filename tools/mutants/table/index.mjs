@@ -49,6 +49,7 @@ import { LASTING_ACTIONS } from './lasting-actions.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
 import { QUIET } from './quiet.mjs';
+import { MIGRATION_RULES } from './migration.mjs';
 import { SPLIT_STATES } from './split-states.mjs';
 import { SLOW_LEADERS } from './slow-leaders.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
@@ -166,6 +167,7 @@ export const MUTANTS = [
   ...QUIET,
   ...SLOW_LEADERS,
   ...SPLIT_STATES,
+  ...MIGRATION_RULES,
   ...TRANSIT,
   ...MCP_AND_HOOK,
   ...MCP_PROXY,

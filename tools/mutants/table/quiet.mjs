@@ -32,7 +32,7 @@ export const QUIET = [
     name: 'quiet-interval-in-protocol-2',
     section: '10.1',
     rule: 'A member announces no quiet interval before protocol 3.',
-    patches: [patch('member/quiet-mode', "supports(context.committee.table, 'quietMode') &&", '')],
+    patches: [patch('member/quiet-mode', "isServed(context.committee.table) &&", '')],
     killers: [test(SWARM, 'is not used in the older protocol version 2')],
   },
 ];

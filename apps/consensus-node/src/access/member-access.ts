@@ -1,5 +1,5 @@
 import { ApiError } from '@concordat/api';
-import { type AccessProof, decodeAccessProof, supports } from '@concordat/protocol';
+import { type AccessProof, decodeAccessProof } from '@concordat/protocol';
 import { type Access, bearerOf, type Caller, EVERYBODY, hasAccessChanged, type Problem } from '@concordat/service';
 import { type LoadPort, type SharedStatePort, type StatusPort } from '../member/member-port';
 import { CatchUp } from './catch-up';
@@ -29,8 +29,7 @@ const replaced = (): ApiError =>
 
 function refusalOf({ status, caller: { name } }: KnownKey): ApiError | undefined {
   if (status === 'active') return undefined;
-  if (status === 'pending')
-    return pending(`the role of ${name} is not ordered yet, which needs a quorum and protocol 4`);
+  if (status === 'pending') return pending(`the role of ${name} is not ordered yet, which needs a quorum`);
   return new ApiError(403, 'ACCESS_ENDED', `the client ${name} ${ENDED[status]}`, { status });
 }
 
@@ -132,8 +131,8 @@ export class MemberAccess implements Access {
   }
 
   private async afterLag(id: string): Promise<ReturnType<KnownKeys['get']>> {
-    const { committee, shared } = this.member;
-    if (!supports(committee.table, 'admittedClients') || this.waiting >= LAG.waitersMax) return undefined;
+    const { shared } = this.member;
+    if (this.waiting >= LAG.waitersMax) return undefined;
     this.waiting++;
     await shared.until(() => this.reliable(id) !== undefined, LAG.waitMs).finally(() => this.waiting--);
     return this.reliable(id);
@@ -143,11 +142,9 @@ export class MemberAccess implements Access {
     const { member } = this;
     const { reachesQuorum, behind } = member.swarm();
     if (!reachesQuorum) return pending(`${member.nodeId} cannot check the key, because it reaches no quorum`);
-    if (!this.catchUp.isComplete() || (behind > 0 && supports(member.committee.table, 'admittedClients')))
+    if (!this.catchUp.isComplete() || behind > 0)
       return pending(`${member.nodeId} cannot check the key until it has caught up`);
-    const advice = supports(member.committee.table, 'admittedClients')
-      ? 'see `concordat client grant`, or `concordat operator change list` if it is to replace a key'
-      : 'that requires protocol 4, see `concordat member upgrade`';
+    const advice = 'see `concordat client grant`, or `concordat operator change list` if it is to replace a key';
     return new ApiError(401, 'UNAUTHENTICATED', `no party has admitted the key ${id}: ${advice}`);
   }
 }

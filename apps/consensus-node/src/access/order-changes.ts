@@ -1,5 +1,4 @@
 import { ApiError } from '@concordat/api';
-import { supports } from '@concordat/protocol';
 import { FAILURES } from '@concordat/shared-state';
 import { orderState } from '../api/order-state';
 import { type OrderingPort } from '../member/member-port';
@@ -37,7 +36,7 @@ export async function orderChanges(
   const delayed = new Set<string>();
   for (const change of changes.pending()) {
     const { committee, nodeId } = member;
-    if (!supports(committee.table, 'admittedClients') || committee.indexOf(nodeId) === undefined) return;
+    if (member.migration !== undefined || committee.indexOf(nodeId) === undefined) return;
     if (!member.swarm().reachesQuorum) return;
     const id = member.shared.view.clients.get(change.id)?.id ?? change.id;
     const mustWait = change.request.op === 'admit_client' ? delayed.size > 0 : delayed.has(id);

@@ -1,8 +1,7 @@
 import 'reflect-metadata';
-import { BROKER_PAYLOAD_BYTES, Committee, ZERO_DIGEST } from '@concordat/protocol';
+import { BROKER_PAYLOAD_BYTES, ZERO_DIGEST } from '@concordat/protocol';
 import { type Caller, OPEN_ACCESS, permissionsOf } from '@concordat/service';
 import { APP_BOUNDS, type CodeRequest, type UnorderedRead } from '@concordat/shared-state';
-import { nativeHash } from '@concordat/crypto';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { overloaded } from '../load/call-queue';
@@ -121,24 +120,6 @@ it('a reader may inspect and query an application, but not call it', async () =>
   expect(await ask('apps/query', ECHO, 'reader')).toMatchObject({ status: 200 });
   expect(await ask('apps/call', ECHO, 'reader')).toMatchObject({ status: 403 });
   expect(await ask('state/read', stateEnvelope(member, [CALL]).body, 'reader')).toMatchObject({ status: 400 });
-});
-
-it('the routes of applications name the required protocol in an older swarm', async () => {
-  const { table } = member.committee;
-  const members = table.members.map((each) => ({ ...each, protocol: 3 }));
-  Object.defineProperty(member, 'committee', { value: new Committee({ ...table, members }, nativeHash) });
-  const message: unknown = expect.stringContaining('applications require protocol 4');
-  for (const asking of [ask('apps'), ask('apps/shop'), ask('apps/call', ECHO), ask('apps/query', ECHO)])
-    expect(await asking).toMatchObject(refused(400, 'NOT_SUPPORTED', { message }));
-});
-
-it('a member rejects the header Idempotency-Key in protocol 4', async () => {
-  const { table } = member.committee;
-  const members = table.members.map((each) => ({ ...each, protocol: 4 }));
-  Object.defineProperty(member, 'committee', { value: new Committee({ ...table, members }, nativeHash) });
-  const headers = { authorization: 'proposer', 'idempotency-key': 'k' };
-  const { body } = await app.inject({ method: 'POST', url: '/api/v1/apps/call', headers, payload: ECHO });
-  expect(body).toContain('idempotency keys require protocol 5, but this swarm uses protocol 4');
 });
 
 it.each([false, true])(

@@ -35,15 +35,7 @@ import { type NodeApi } from './node-api';
 import { reachRevision, VERDICT_MS } from './reached';
 import { leaving, poolFull, refusalOf } from './refusals';
 import { checkNamedReader, checkWatch, forbidden, type ReaderId } from './scoped-reads';
-import {
-  behind,
-  checkedRequest,
-  checkProtocol,
-  compactedError,
-  notAMember,
-  notAttested,
-  notExecuted,
-} from './state-refusals';
+import { behind, checkedRequest, compactedError, notAMember, notAttested, notExecuted } from './state-refusals';
 
 /** The maximum size as JSON of the changes in one response. The rest of a broker's message is for the signatures. */
 const CHANGES_BYTES_MAX = BROKER_PAYLOAD_BYTES - 64 * 1024;
@@ -73,7 +65,6 @@ export class AttestedApi {
    * effect.
    */
   async submit(bytes: Uint8Array, may: 'read' | 'write', caller: ReaderId): Promise<AnswerOf<'submit_state'>> {
-    checkProtocol(this.member);
     const envelope = this.read(bytes, may);
     const { shared } = this.member;
     // Anybody who has a copy of an envelope could otherwise submit it again, and get its results.
@@ -105,11 +96,10 @@ export class AttestedApi {
     const { of, prefix, after, wait_ms: waitMs, attest, lease } = question;
     const { member } = this;
     const { load } = member;
-    checkProtocol(member);
     checkedRequest({ op: 'list', prefix });
     // The signatures cover the reader, so the member fills it in only for a response that is not signed.
     const reader = attest ? question.reader : (question.reader ?? caller);
-    checkNamedReader(member, reader, caller);
+    checkNamedReader(reader, caller);
     if (lease !== undefined) return this.turns.wait(lease, question, reader);
     const asked = { of, prefix, after, ...readerField(reader) };
     const untilMs = member.monotonicMs() + waitMs;

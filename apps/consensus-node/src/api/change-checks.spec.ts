@@ -74,14 +74,6 @@ describe('who could vote after a change', () => {
     expect(await checks.preview({ change: rotationOf('n3') })).toMatchObject({ warning: null, after: { may_fail: 1 } });
   });
 
-  it('includes a member whose release reports no keys only while it keeps its key', async () => {
-    member.healthOf = { n3: { public_keys: undefined } };
-    expect((await checks.preview({ change: SCORE })).warning).toBeNull();
-    expect((await checks.preview({ change: rotationOf('n3') })).warning).toContain(
-      'n3 runs a release that does not report',
-    );
-  });
-
   it('considers the changes whose epoch has not begun', async () => {
     member.membership.execute(sequence(1), encodeSystemRequest(signed(rotationOf('n3'))));
     expect(await checks.preview({ change: ISOLATION })).toMatchObject({ loses_quorum: true });

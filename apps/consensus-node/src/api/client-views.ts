@@ -2,7 +2,7 @@ import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { type StateView } from '@concordat/shared-state';
 import { type SharedStatePort } from '../member/member-port';
 import { checkedScope, type ReaderId } from './scoped-reads';
-import { checkedRequest, requireProtocol } from './state-refusals';
+import { checkedRequest } from './state-refusals';
 
 /** Reports the admitted clients and their quotas from this member's local state. All methods throw ApiErrors. */
 export class ClientViews {
@@ -29,7 +29,6 @@ export class ClientViews {
   }
 
   private get view(): StateView {
-    requireProtocol(this.member, 'admittedClients', 'admitted clients and quotas');
     return this.member.shared.view;
   }
 }

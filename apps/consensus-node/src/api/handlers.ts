@@ -1,3 +1,4 @@
+import { toBase64Url } from '@concordat/protocol';
 import { evidenceHandlers, type HandlersOf } from '@concordat/service';
 import { DemoRunner } from '../demo/demo-runner';
 import { type MemberPort } from '../member/member-port';
@@ -37,6 +38,9 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
     release_member: membership.change('release', membersAnswer),
     upgrade_member: membership.change('upgrade', membersAnswer),
     update_reputation: membership.change('reputation', reputationAnswer),
+    approve_migration: ({ migrate_to: protocol }) => ({
+      signatures: member.migrationSignatures(protocol).map((signature) => toBase64Url(signature)),
+    }),
     command_member: (note) => member.control.obey(note),
 
     get_swarm_key: () => swarmKey.key(),

@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { digest, protocolOf, supports } from '@concordat/protocol';
+import { digest } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
 import { type KeepAlive, ROUND_BOUNDS, type VerifiedKeepAlive } from '@concordat/shared-state';
 import { SIGNATURES_COST } from '../load/costs';
@@ -13,13 +13,6 @@ export class KeepAliveApi {
 
   /** Returns a quorum's acknowledgements of a holder's keep-alive. */
   async renew(keepAlive: InputOf<'keep_alive'>): Promise<AnswerOf<'keep_alive'>> {
-    const { table } = this.member.committee;
-    if (!supports(table, 'keepAlives'))
-      throw new ApiError(
-        400,
-        'NOT_SUPPORTED',
-        `keep-alives require protocol 4, but this swarm uses protocol ${protocolOf(table)}: see \`concordat member upgrade\``,
-      );
     checkCapacity(this.member, false);
     const { load, keepAlives } = this.member;
     const verified = this.verified(keepAlive);

@@ -14,7 +14,7 @@ import {
 } from '@concordat/shared-state';
 import { type OrderingPort } from '../member/member-port';
 import { checkCapacity, proposed, WAIT_SLACK_MS } from './proposed';
-import { checkedRequest, checkProtocol, failed, notExecuted } from './state-refusals';
+import { checkedRequest, failed, notExecuted } from './state-refusals';
 
 /** The time that must remain for an attempt. If the timeout cut it short, the outcome would be unknown. */
 const ATTEMPT_MS = 2_000;
@@ -28,7 +28,6 @@ export async function orderState<Op extends StateOperationName>(
   op: Op,
   { timeout_ms: timeoutMs = TIMEOUT_MS.default, ...fields }: OrderedFields,
 ): Promise<AtRevision & Outcomes[Op]> {
-  checkProtocol(member);
   const value = encodeStateRequest(checkedRequest({ ...fields, op }) as StateRequest);
   if (value.length > STATE_REQUEST_BYTES_MAX)
     throw new ApiError(

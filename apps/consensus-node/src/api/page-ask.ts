@@ -5,7 +5,6 @@ import { type Bus } from '@concordat/nats';
 import { type PageAsk, parsed } from '@concordat/service';
 import { createJob } from '../load/member-load';
 import { type MemberPort } from '../member/member-port';
-import { forApps } from './apps-api';
 import { AttestedApi } from './attested-api';
 import { ChangeChecks } from './change-checks';
 import { ClientViews } from './client-views';
@@ -50,10 +49,8 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     'state.client-lookup': (question) => clients.get(parsed(OPERATIONS.get_clients.request, question)),
     'state.clients': (question) => clients.list(parsed(OPERATIONS.list_clients.request, question)),
     'state.quotas': (question) => clients.quotas(parsed(OPERATIONS.get_quotas.request, question), UNFILTERED),
-    'state.apps': (question) =>
-      forApps(member, state).read('list_apps', parsed(OPERATIONS.list_apps.request, question), UNFILTERED),
-    'state.app': (question) =>
-      forApps(member, state).read('get_app', parsed(OPERATIONS.get_app.request, question), UNFILTERED),
+    'state.apps': (question) => state.read('list_apps', parsed(OPERATIONS.list_apps.request, question), UNFILTERED),
+    'state.app': (question) => state.read('get_app', parsed(OPERATIONS.get_app.request, question), UNFILTERED),
     'state.submit': (question) =>
       attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write', UNFILTERED),
     'tickets.get': (question) => tickets.get(parsed(OPERATIONS.get_ticket.request, question), UNFILTERED),

@@ -17,6 +17,7 @@ import { orderingCost } from '../load/costs';
 import { type LoadPort, type MembershipPort, type OrderingPort } from '../member/member-port';
 import { codeRequestOf, type Content } from './code-requests';
 import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
+import { checkServed } from './served-calls';
 
 /**
  * How long a caller keeps waiting after the request's deadline. A request is marked as expired only when a later batch
@@ -27,6 +28,7 @@ export const WAIT_SLACK_MS = 2_000;
 /** Throws an ApiError if this member is stopping, cannot reach a quorum, or has no room for another waiting caller. */
 export function checkCapacity(member: OrderingPort, wait: boolean): void {
   if (member.isLeaving) throw leaving();
+  checkServed(member);
   if (!member.reachesQuorum()) {
     const { committee } = member;
     throw noQuorum(committee.weightOf(member.swarm().connectivity.inReach), committee.quorumWeight);

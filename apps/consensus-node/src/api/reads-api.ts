@@ -18,7 +18,7 @@ import {
 import { type GuardsPort, type OrderingPort, type PeersPort } from '../member/member-port';
 import { checkCapacity } from './proposed';
 import { checkNamedReader, type ReaderId } from './scoped-reads';
-import { behind, checkedRequest, checkProtocol, failed } from './state-refusals';
+import { behind, checkedRequest, failed } from './state-refusals';
 
 function checkedRead(input: object): UnorderedRead {
   const read = checkedRequest(input) as StateOperation;
@@ -38,7 +38,7 @@ export class ReadsApi {
 
   /** Returns the results with the statements that prove them. */
   async read(input: InputOf<'read_state'>, caller: ReaderId): Promise<AnswerOf<'read_state'>> {
-    checkNamedReader(this.member, input.reader, caller);
+    checkNamedReader(input.reader, caller);
     this.checkServing(input.reads.length);
     const response = await this.member.reads.read(checkedQuestion(input));
     if (response !== undefined) return { ...response, results: response.results.map(withUnsignedMessage) };
@@ -64,7 +64,6 @@ export class ReadsApi {
 
   /** Returns this member's statement on another member's questions. */
   async attest({ epoch, questions }: InputOf<'attest_reads'>): Promise<AnswerOf<'attest_reads'>> {
-    checkProtocol(this.member);
     if (questions.reduce((sum, { reads }) => sum + reads.length, 0) > READ_BOUNDS.reads)
       throw invalidFields([
         { field: 'questions', message: `must contain at most ${READ_BOUNDS.reads} reads in total` },
@@ -75,7 +74,6 @@ export class ReadsApi {
   }
 
   private checkServing(reads: number): void {
-    checkProtocol(this.member);
     checkCapacity(this.member, false);
     // Every read causes work at all members, so it counts toward an orchestrator's limit (Spec §12.4).
     if (!this.member.control.admits(reads))

@@ -9,7 +9,7 @@ import { ATTEST_GETS } from '../load/round-pauses';
 import { type LoadPort, type MembershipPort, type StatusPort } from '../member/member-port';
 import { isSandboxFailure, sandboxFailed } from '../state/sandbox-failure';
 import { requestsIn } from './proposed';
-import { checkNotHalted } from './while-halted';
+import { checkServed } from './served-calls';
 
 type Handler = (request: { readonly timeout_ms?: number }, call: Call) => unknown;
 
@@ -34,9 +34,9 @@ const hasOnlyGets = ({ questions }: InputOf<'attest_reads'>): boolean =>
   questions.every(({ reads }) => reads.every((read) => (read as { readonly op?: unknown } | null)?.op === 'get'));
 
 /**
- * Returns the jobs for callers of an internal operation that are not authenticated members. Members of release 0.4.0 are
- * among them, and need a refusal as early as other members. The first calls of all connections share one part, so a new
- * reply subject for each call gains nothing.
+ * Returns the jobs for callers of an internal operation that are not authenticated members. A member is among them until
+ * its handshake ends, and needs a refusal as early as afterwards. The first calls of all connections share one part, so
+ * a new reply subject for each call gains nothing.
  */
 function ordinaryJobs(waitMs: number): (operation: string, source: CallSource) => Job {
   const known = new RecentCache<string>(IDLE_FLOWS_MAX);
@@ -66,7 +66,7 @@ function schedule(member: StatusPort & LoadPort, name: OperationName, handler: H
     const free = call.source && job.flow[0] !== 'urgent' ? slots.take(call.source) : undefined;
     try {
       await thread.enter(job);
-      checkNotHalted(member, name);
+      checkServed(member, name);
       const response = await handler(request, call);
       if (hasLargeResponse) await thread.resume(job);
       return response;

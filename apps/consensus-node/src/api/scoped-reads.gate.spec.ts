@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { type KeyPair, nativeHash, signatureSuite } from '@concordat/crypto';
-import { clientId, Committee, toBase64Url } from '@concordat/protocol';
+import { clientId, toBase64Url } from '@concordat/protocol';
 import { type Caller, OPEN_ACCESS, permissionsOf } from '@concordat/service';
 import { admissionBytes, delegationBytes, encodeStateRequest, type StateRequest } from '@concordat/shared-state';
 import { createMetrics, type NodeMetrics } from '@concordat/telemetry';
@@ -11,7 +11,6 @@ import { createHttpApp } from '../testing/http-app-of';
 import { refused, stateEnvelope } from '../testing/state-calls';
 import { Watcher } from '../testing/watcher';
 import { orderState } from './order-state';
-import { checkNamedReader } from './scoped-reads';
 
 const suite = signatureSuite('ed25519');
 const idOf = ({ publicKey }: KeyPair): string => clientId(nativeHash, publicKey);
@@ -226,13 +225,4 @@ it('the metrics show the names and amounts of budgets only to readers', async ()
   expect(await scrape('nobody')).toContain('ticket_budget_limit{budget="#1"} 100');
   operate({ op: 'revoke_client', id: reader });
   expect(await scrape('nobody')).not.toContain(SECRET);
-});
-
-it('a question cannot name a reader before protocol 4', () => {
-  const { table } = member.committee;
-  const committee = new Committee(
-    { ...table, members: table.members.map((each) => ({ ...each, protocol: 3 })) },
-    nativeHash,
-  );
-  expect(() => checkNamedReader({ committee }, reader, undefined)).toThrow('requires protocol 4');
 });

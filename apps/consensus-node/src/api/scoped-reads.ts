@@ -1,6 +1,6 @@
 import { ApiError, type InputOf } from '@concordat/api';
-import { invariant, supports } from '@concordat/protocol';
-import { type Call, invalidFields } from '@concordat/service';
+import { invariant } from '@concordat/protocol';
+import { type Call } from '@concordat/service';
 import {
   type AtRevision,
   isFailure,
@@ -12,8 +12,8 @@ import {
   type WatchQuestion,
   watchRefusal,
 } from '@concordat/shared-state';
-import { type MembershipPort, type SharedStatePort } from '../member/member-port';
-import { checkedRequest, checkProtocol, failed } from './state-refusals';
+import { type SharedStatePort } from '../member/member-port';
+import { checkedRequest, failed } from './state-refusals';
 
 // Applies the scope of a restricted client to the routes that read this member's state (Spec §17.7).
 
@@ -30,15 +30,8 @@ export function readerOf({ caller }: Pick<Call, 'caller'>): ReaderId {
 export const forbidden = (rule: string): ApiError => new ApiError(403, 'FORBIDDEN', `a restricted client ${rule}`);
 
 /** Throws an ApiError unless the caller may ask a question whose field `reader` has the value `named`. */
-export function checkNamedReader(
-  { committee }: Pick<MembershipPort, 'committee'>,
-  named: ReaderId,
-  caller: ReaderId,
-): void {
+export function checkNamedReader(named: ReaderId, caller: ReaderId): void {
   if (caller !== undefined && named !== caller) throw forbidden(`must set the field reader to its own id ${caller}`);
-  // Members of earlier releases would reject the field, and with it the questions of other callers in the same round.
-  if (named !== undefined && !supports(committee.table, 'readPermissions'))
-    throw invalidFields([{ field: 'reader', message: 'requires protocol 4' }]);
 }
 
 /** Throws an ApiError if an admitted client asks for a query whose `caller` would be another client. */
@@ -70,7 +63,6 @@ export function readLocally<Op extends ReadOperation['op']>(
   op: Op,
   fields: object = {},
 ): AtRevision & Outcomes[Op] {
-  checkProtocol(member);
   const result = member.shared.view.resultFor(reader, checkedRequest({ op, ...fields }) as ReadOperation, member.now());
   if (isFailure(result)) throw failed(result);
   return result as AtRevision & Outcomes[Op];

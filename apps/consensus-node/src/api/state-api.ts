@@ -1,7 +1,7 @@
-import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
+import { type AnswerOf, type InputOf } from '@concordat/api';
 import { keyProof } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import { invariant, supports } from '@concordat/protocol';
+import { invariant } from '@concordat/protocol';
 import { type Call, invalidFields } from '@concordat/service';
 import {
   type AtRevision,
@@ -16,7 +16,7 @@ import { type OrderedFields, orderState } from './order-state';
 import { reachRevision } from './reached';
 import { ReadsApi } from './reads-api';
 import { checkedScope, forbidden, type ReaderId, readerOf, readLocally } from './scoped-reads';
-import { behind, checkProtocol, failed, futureRevision } from './state-refusals';
+import { behind, failed, futureRevision } from './state-refusals';
 
 /** How long a read waits to be ordered, or for this member to reach the requested revision or a stable checkpoint. */
 const READ_MS = 10_000;
@@ -109,7 +109,7 @@ export class StateApi {
     return this.order(this.isLockCall(request) ? 'cancel_lock' : 'release', request);
   }
 
-  /** Returns whether a request identifies its lease by a call id. Throws if the swarm does not support that. */
+  /** Returns whether a request identifies its lease by a call id. Throws an ApiError if it also names a lease. */
   private isLockCall({
     lease,
     call_id: callId,
@@ -118,13 +118,7 @@ export class StateApi {
     if (callId === undefined && ttlMs === undefined) return false;
     if (lease !== undefined)
       throw invalidFields([{ field: 'lease', message: 'cannot be combined with call_id or ttl_ms' }]);
-    checkProtocol(this.member);
-    if (supports(this.member.committee.table, 'lockRequest')) return true;
-    throw new ApiError(
-      400,
-      'NOT_SUPPORTED',
-      'call_id requires protocol 3, but this swarm uses protocol 2: pass a lease, or see `concordat member upgrade`',
-    );
+    return true;
   }
 
   async entry({ key, read, at_least: atLeast }: InputOf<'get_key'>, reader: ReaderId): Promise<AnswerOf<'get_key'>> {
@@ -167,7 +161,6 @@ export class StateApi {
     atLeast = 0,
   ): Promise<AtRevision & Outcomes[Op]> {
     const { shared, load } = this.member;
-    checkProtocol(this.member);
     if (!(await reachRevision(this.member, atLeast, READ_MS)))
       throw behind(`this member is at revision ${shared.view.revision} and has not reached ${atLeast}`);
     const { job } = load;
@@ -180,7 +173,6 @@ export class StateApi {
   }
 
   private async proven(key: string, atLeast: number): Promise<AnswerOf<'get_key'>> {
-    checkProtocol(this.member);
     const { member } = this;
     const untilMs = member.monotonicMs() + READ_MS;
     await reachRevision(member, atLeast, READ_MS);

@@ -1,5 +1,4 @@
 import { ApiError } from '@concordat/api';
-import { FIRST_PROTOCOL, protocolOf, supports, type ProtocolFeature } from '@concordat/protocol';
 import {
   type AtRevision,
   type Failure,
@@ -10,28 +9,6 @@ import {
   type StateView,
 } from '@concordat/shared-state';
 import { invalidFields } from '@concordat/service';
-import { type MembershipPort } from '../member/member-port';
-
-/** Throws an ApiError if the swarm's protocol has no shared state. */
-export function checkProtocol({ committee }: MembershipPort): void {
-  if (supports(committee.table, 'sharedState')) return;
-  throw new ApiError(
-    400,
-    'NOT_SUPPORTED',
-    'keys, leases, locks and tickets require protocol 2, but this swarm uses protocol 1: see `concordat member upgrade`',
-  );
-}
-
-/** Throws an ApiError if the swarm's protocol lacks a feature. `subject` names it for the caller, in the plural. */
-export function requireProtocol({ committee }: MembershipPort, feature: ProtocolFeature, subject: string): void {
-  const protocol = protocolOf(committee.table);
-  if (supports(protocol, feature)) return;
-  throw new ApiError(
-    400,
-    'NOT_SUPPORTED',
-    `${subject} require protocol ${FIRST_PROTOCOL[feature]}, but this swarm uses protocol ${protocol}: see \`concordat member upgrade\``,
-  );
-}
 
 function rejectSurrogates(field: string, value: unknown): unknown {
   if (typeof value === 'string' && /\p{Cs}/u.test(value))

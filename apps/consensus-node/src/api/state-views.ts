@@ -2,7 +2,6 @@ import { type AnswerOf, type InputOf } from '@concordat/api';
 import { answerBytes, BOUNDS, type Claim, type StateView } from '@concordat/shared-state';
 import { type SharedStatePort } from '../member/member-port';
 import { checkedScope, type ReaderId } from './scoped-reads';
-import { checkProtocol } from './state-refusals';
 
 type Lock = AnswerOf<'explain_lock'>['lock'];
 
@@ -54,7 +53,6 @@ export class StateViews {
   }
 
   private get view(): StateView {
-    checkProtocol(this.member);
     return this.member.shared.view;
   }
 

@@ -1,6 +1,5 @@
 import 'reflect-metadata';
-import { nativeHash } from '@concordat/crypto';
-import { Committee, OUTCOMES } from '@concordat/protocol';
+import { OUTCOMES } from '@concordat/protocol';
 import { OPERATOR } from '../testing/fake-member';
 import { refused, StateCalls, stateEnvelope } from '../testing/state-calls';
 
@@ -104,17 +103,6 @@ describe('the key-value REST API', () => {
     calls.pass(10_000);
     expect([await never.answer, await unproven.answer]).toMatchObject(Array(2).fill(refused(503, 'BEHIND')));
   });
-
-  it('returns NOT_SUPPORTED below protocol version 2', async () => {
-    const { member } = calls;
-    const { table } = member.committee;
-    const members = table.members.map((each) => ({ ...each, protocol: 1 }));
-    jest.replaceProperty(member, 'committee', new Committee({ ...table, members }, nativeHash));
-    const paths = ['', '/key?key=a', '/key?key=a&read=any', '/key?key=a&read=proven', '/watch?after=0', '/locks'];
-    const submitted = ask('/submit', stateEnvelope(member, [{ op: 'tick' }]).body);
-    for (const answer of await Promise.all([put(), submitted, ...paths.map((path) => ask(path))]))
-      expect(answer).toMatchObject(refused(400, 'NOT_SUPPORTED'));
-  });
 });
 
 describe('the lock REST API', () => {
@@ -149,14 +137,6 @@ describe('the lock REST API', () => {
     [{ ...CALL, lease: 2 }, 'lease cannot be combined with call_id or ttl_ms'],
   ])('returns 400 for an acquire request with missing or conflicting lease fields: %j', async (request, message) => {
     expect(await ask('/acquire', request)).toMatchObject(refused(400, 'INVALID_FIELD', { message }));
-  });
-
-  it('returns NOT_SUPPORTED in protocol version 2 if a request identifies the lock holder by a caller-chosen call_id instead of a lease', async () => {
-    const { table } = calls.member.committee;
-    const members = table.members.map((member) => ({ ...member, protocol: 2 }));
-    Object.assign(calls.member.committee, { table: { ...table, members } });
-    expect(await ask('/acquire', { ...CALL, ttl_ms: 9000 })).toMatchObject(refused(400, 'NOT_SUPPORTED'));
-    expect(await ask('/release', CALL)).toMatchObject(refused(400, 'NOT_SUPPORTED'));
   });
 
   it('keeps a waiter in the queue after its wait times out', async () => {

@@ -3,7 +3,6 @@ import { type ReplicaState } from '@concordat/consensus';
 import {
   type Committee,
   encodeEpochTable,
-  supports,
   type Member,
   type MemberIndex,
   operatorThresholdOf,
@@ -128,9 +127,7 @@ export function clusterStatusAnswer(
     epoch: state.epoch,
     epoch_ends_at: state.boundary === 0 ? null : state.boundary,
     next_epoch: nextEpoch(state),
-    ...(supports(committee.table, 'operatorThreshold') && {
-      operator_threshold: operatorThresholdOf(state.next ?? committee.table),
-    }),
+    operator_threshold: operatorThresholdOf(state.next ?? committee.table),
     executed_sequence: state.executed,
     stable_sequence: state.stable,
     fast_path_share: committee.hasFastPath ? (member.fastPathShare() ?? null) : null,

@@ -10,7 +10,7 @@ import { orderAsk } from './order-ask';
 import { reachRevision } from './reached';
 import { type StateApi } from './state-api';
 import { type ReaderId, readLocally } from './scoped-reads';
-import { behind, checkProtocol, failed, notAttested } from './state-refusals';
+import { behind, failed, notAttested } from './state-refusals';
 
 /** How long a member waits to reach a revision that the caller has already seen. */
 const CATCH_UP_MS = 2_000;
@@ -96,7 +96,6 @@ export class TicketsApi {
 
   /** Unlike the state operation, this route accepts any text as `after`. */
   policies({ after }: InputOf<'list_policies'>, reader: ReaderId): AnswerOf<'list_policies'> {
-    checkProtocol(this.member);
     const { view } = this.member.shared;
     return { revision: view.revision, ...view.tickets.policies.list(after, view.scopeOf(reader)) };
   }
@@ -120,7 +119,6 @@ export class TicketsApi {
    */
   private async reach(atLeast: number, id: number): Promise<void> {
     const { shared } = this.member;
-    checkProtocol(this.member);
     if (shared.view.revision < atLeast && !(await reachRevision(this.member, atLeast, CATCH_UP_MS)))
       throw behind(`this member is at revision ${shared.view.revision} and has not reached ${atLeast}`);
     await shared.until(() => shared.view.revision >= id, atLeast > 0 ? CATCH_UP_MS : CATCH_UP_MS / 10);

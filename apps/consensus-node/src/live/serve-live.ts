@@ -6,7 +6,7 @@ import { leaving } from '../api/refusals';
 import { RelayApi } from '../api/relay-api';
 import { scheduled } from '../api/scheduled';
 import { stateHandlers } from '../api/state-handlers';
-import { checkNotHalted } from '../api/while-halted';
+import { checkServed } from '../api/served-calls';
 import { type MemberPort } from '../member/member-port';
 import { LiveServer, type LiveServerOptions } from './live-server';
 import { stateCalls } from './state-calls';
@@ -26,7 +26,7 @@ export function serveLive(http: Server, { member, accessPolicy, logger, onFatal 
     ...{ member, api, relay, logger, onFatal, frameBytesMax: BODY_BYTES_MAX },
     calls: stateCalls(scheduled(member, stateHandlers(member, api))),
     admit: (request) => {
-      checkNotHalted(member);
+      checkServed(member);
       if (member.isLeaving) throw leaving();
       return webSocketCaller(accessPolicy, { role: 'reader', restricted: 'filtered' }, request);
     },

@@ -1,7 +1,7 @@
 import { setImmediate as aTurn } from 'node:timers/promises';
 import { errorReply } from '@concordat/api';
 import { nativeHash } from '@concordat/crypto';
-import { clientId, Committee } from '@concordat/protocol';
+import { clientId } from '@concordat/protocol';
 import { type Change, encodeStateRequest, type StateRequest } from '@concordat/shared-state';
 import { pastDecisions } from '../api/past-decisions';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
@@ -216,13 +216,5 @@ describe('key watches on a WebSocket connection', () => {
     scene.member.shared.stop();
     await scene.until(() => scene.told.length > 1);
     expect(scene.told[1]).toMatchObject({ type: 'error', code: 'LEAVING', watch_id: 1 });
-  });
-
-  it('are rejected if the cluster runs protocol version 1, which has no key-value store', () => {
-    const { table } = scene.member.committee;
-    const members = table.members.map((member) => ({ ...member, protocol: 1 }));
-    const committee = new Committee({ ...table, members }, nativeHash);
-    Object.assign(scene.member, { committee });
-    expect(() => scene.watch()).toThrow(refusal('NOT_SUPPORTED') as Error);
   });
 });

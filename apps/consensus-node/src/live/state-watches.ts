@@ -5,7 +5,7 @@ import { type z } from 'zod';
 import { reachRevision, VERDICT_MS } from '../api/reached';
 import { leaving } from '../api/refusals';
 import { checkWatch, type ReaderId } from '../api/scoped-reads';
-import { checkedRequest, checkProtocol, compactedError } from '../api/state-refusals';
+import { checkedRequest, compactedError } from '../api/state-refusals';
 import { createJob } from '../load/member-load';
 import { type OrderingPort } from '../member/member-port';
 import { type Subscriber } from './subscriber';
@@ -67,7 +67,6 @@ export class StateWatches {
     // Do not start a watch on a closed connection. This can be requested because frames that were queued before the
     // close are still handled.
     if (this.hasEnded) return;
-    checkProtocol(member);
     checkedRequest({ op: 'list', prefix });
     if (this.watches.size >= WATCHES_MAX)
       throw new ApiError(429, 'RATE_LIMITED', `one connection may have at most ${WATCHES_MAX} watches`);

@@ -1,6 +1,6 @@
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type GatewayPorts } from '@concordat/gateway';
-import { type Committee, reject, supports } from '@concordat/protocol';
+import { type Committee, reject } from '@concordat/protocol';
 import { Callers, encodeStateRequest } from '@concordat/shared-state';
 import { StorageFailure } from '@concordat/storage';
 import { readDiskSpace } from '@concordat/telemetry';
@@ -36,8 +36,7 @@ export function buildDisk(
     now: () => clock.now(),
     monotonicMs,
     tick() {
-      if (supports(member.committee.table, 'sharedState') && absentBecause(member).length === 0)
-        void order('state', encodeStateRequest({ op: 'tick' }));
+      if (absentBecause(member).length === 0) void order('state', encodeStateRequest({ op: 'tick' }));
     },
     onDropped,
     onError(error) {

@@ -1,16 +1,10 @@
 import { ClientSweeper, type SweeperPorts } from '@concordat/gateway';
-import { asciiBytes, supports } from '@concordat/protocol';
 import { encodeStateRequest } from '@concordat/shared-state';
 import { type OrderRequest } from '../requests/order-request';
 import { type StatusPort } from './member-port';
 import { ownView } from './unready';
 
 const STATE_TICK = encodeStateRequest({ op: 'tick' });
-/**
- * The request that advances log time under protocol 1. That protocol has no no-op request, so an ordinary proposal is
- * used.
- */
-const GENERAL_TICK = asciiBytes('{"concordat":"tick"}');
 
 /** Builds the component that removes expired clients from the table in which the members track clients' nonces. */
 export function buildSweeper(
@@ -26,13 +20,10 @@ export function buildSweeper(
     canOrder() {
       const swarm = member.swarm();
       const isBehind = ownView(swarm, member.nodeId)?.state === 'behind';
-      return member.state().votes && swarm.reachesQuorum && !isBehind && !member.isLeaving;
+      return member.state().votes && swarm.reachesQuorum && !isBehind && !member.isLeaving && !member.migration;
     },
     now: () => member.now(),
     monotonicMs: () => member.monotonicMs(),
-    orderTick(done) {
-      const hasState = supports(member.committee.table, 'sharedState');
-      void (hasState ? order('state', STATE_TICK) : order('general', GENERAL_TICK)).then(done);
-    },
+    orderTick: (done) => void order('state', STATE_TICK).then(done),
   });
 }

@@ -38,7 +38,6 @@ async function messagesIn(scene: Scene): Promise<string[]> {
 
 it.each<[string, Scene]>([
   ['a healthy logger', { statuses: { a: HEALTHY } }],
-  ['a healthy logger of an earlier release', { statuses: { a: { damage: null } } }],
   ['a listed logger that has never run', { logs: [] }],
   ['a swarm without loggers', { tables: [[]], logs: [] }],
   ['a dismissed logger', { tables: [['a'], []] }],
@@ -76,7 +75,6 @@ it.each<[string, Scene, RegExp]>([
     { statuses: { a: { damage: 'lost', not_logging_because: 'lost' } } },
     /^log_not_written: .*: lost\. Stop it, and run `concordat audit log import`$/,
   ],
-  ['a damaged logger of an earlier release', { statuses: { a: { damage: 'lost' } } }, /^log_not_written: .*: lost/],
   [
     'damaged entries',
     { statuses: { a: { ...HEALTHY, damage: 'x'.repeat(9_999) } } },

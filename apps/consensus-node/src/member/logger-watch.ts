@@ -26,8 +26,7 @@ const LOGGER_CODES: readonly ProblemCode[] = ['log_not_written', 'log_damaged'];
 /** Returns false for a problem of a memory logger, which only readers may see. */
 export const isPublicProblem = ({ code }: Problem): boolean => !LOGGER_CODES.includes(code);
 
-/** Loggers before 0.6.0 have no `not_logging_because`. */
-const statusSchema = z.object({ damage: z.string().nullable(), not_logging_because: z.string().nullable().optional() });
+const statusSchema = z.object({ damage: z.string().nullable(), not_logging_because: z.string().nullable() });
 
 interface Watched {
   /** True if the logger's silence is a problem. */
@@ -84,7 +83,7 @@ export class LoggerWatch {
     if (isExpected && this.listedMs - heardMs >= SILENCE_MAX_MS)
       return notWritten('it does not respond. Start it, or dismiss it if it is no longer used');
     if (status === undefined) return undefined;
-    const { damage, not_logging_because: stoppage = damage } = status;
+    const { damage, not_logging_because: stoppage } = status;
     const advice = stoppage === damage || stoppage === null ? '. Stop it, and run `concordat audit log import`' : '';
     if (stoppage !== null) return notWritten(`${clipped(stoppage, REASON_MAX)}${advice}`);
     if (damage === null) return undefined;

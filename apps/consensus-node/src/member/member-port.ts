@@ -38,6 +38,7 @@ import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
 import { type MemberState } from '../state/member-state';
 import { type MemberLoad } from '../load/member-load';
+import { type MigrationStatus } from '../migration/migration';
 import { type KeepAlives } from '../state/keep-alives';
 import { type UnorderedReads } from '../state/unordered-reads';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
@@ -121,6 +122,8 @@ export interface StatusPort extends MembershipPort, TimePort {
   readonly isLeaving: boolean;
   /** Set once the execution of a batch has failed. `isLeaving` is then true as well. */
   readonly halt?: ExecutionHalt | undefined;
+  /** Set while the member is in an epoch whose protocol it does not serve. */
+  readonly migration?: MigrationStatus | undefined;
 }
 
 /** The member's signing keys. */
@@ -199,6 +202,8 @@ export interface PeersPort {
   readonly keepAlives: KeepAlives;
   /** Confirms the current epoch to clients. */
   readonly confirmations: EpochConfirmations;
+  /** See `Migration.signatures`. */
+  migrationSignatures(protocol: number): readonly Uint8Array[];
   /**
    * Relays another member's signed message if it is valid and of one of these kinds. Otherwise returns the rejection.
    */

@@ -45,16 +45,15 @@ export class NodeSurvey {
     const { member } = this;
     const view = member.swarm().members.find(({ nodeId }) => nodeId === node);
     if (view?.state === 'wrong-clock') return { unavailable: 'has a wrong clock' };
-    if (node === member.nodeId)
-      return { protocol: PROTOCOL_VERSION, publicKeys: member.publicKeys(), listsAllKeys: true };
+    if (node === member.nodeId) return { protocol: PROTOCOL_VERSION, publicKeys: member.publicKeys() };
     const listed = view && member.committee.member(view.member);
     const report = await getOrInsert(this.open, node, () => this.request(node).finally(() => this.open.delete(node)));
     if ('unavailable' in report || listed === undefined) return report;
     // A node that has the listed key, but whose signed messages do not arrive, will not be heard after the change either.
-    const hasListedKey = !report.listsAllKeys || report.publicKeys.some((key) => equalBytes(key, listed.publicKey));
+    const hasListedKey = report.publicKeys.some((key) => equalBytes(key, listed.publicKey));
     if (hasListedKey && !listed.isolated && (await this.staysSilent(node)))
       return { unavailable: 'sends no signed messages' };
-    return report.listsAllKeys ? report : { ...report, publicKeys: [listed.publicKey] };
+    return report;
   }
 
   private async staysSilent(node: NodeId): Promise<boolean> {
@@ -71,7 +70,7 @@ export class NodeSurvey {
       const { status, swarm_id: swarmId, protocol, public_keys: keys } = surveyed.parse(await this.ask(node));
       if (swarmId !== this.member.swarmId) return { unavailable: 'runs with another genesis' };
       if (status === 'halted') return { unavailable: 'has halted' };
-      return { protocol, publicKeys: (keys ?? []).map(fromBase64Url), listsAllKeys: keys !== undefined };
+      return { protocol, publicKeys: (keys ?? []).map(fromBase64Url) };
     } catch {
       return { unavailable: 'does not respond' };
     }

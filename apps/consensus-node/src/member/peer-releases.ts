@@ -4,14 +4,6 @@ import { type StatusPort } from './member-port';
 import { peerHealth, REQUEST_INTERVAL_MS } from './peer-health';
 
 const RELEASE = /^\d{1,4}\.\d{1,4}\.\d{1,4}(?:[-+][\w.+-]{1,32})?$/;
-/** The releases whose health has no field `release`, by the protocol that they report. */
-const EARLY_RELEASES: ReadonlyMap<unknown, string> = new Map([
-  [1, '0.1'],
-  [2, '0.2'],
-  [3, '0.3'],
-  [4, '0.4'],
-  [5, '0.5'],
-]);
 
 /** Learns which release each member runs, while their states differ. A peer that goes down keeps its last release. */
 export class PeerReleases {
@@ -38,8 +30,7 @@ export class PeerReleases {
   }
 
   private async request(node: string): Promise<void> {
-    const { release, protocol } = (await peerHealth(this.bus, this.member.genesis.swarm, node)) ?? {};
-    const reported = typeof release === 'string' && RELEASE.test(release) ? release : EARLY_RELEASES.get(protocol);
-    if (reported !== undefined) this.releases.set(node, reported);
+    const { release } = (await peerHealth(this.bus, this.member.genesis.swarm, node)) ?? {};
+    if (typeof release === 'string' && RELEASE.test(release)) this.releases.set(node, release);
   }
 }

@@ -23,7 +23,7 @@ describe('a member that knows of different states', () => {
     let nowMs = 0;
     const member = Object.assign(memberWith([[0, 1], [2], [3]], true), { monotonicMs: () => nowMs });
     const responses: Record<string, string> = {
-      n0: '{"protocol":5}',
+      n0: '{"release":"0.6.0"}',
       n2: '{"protocol":7,"release":"0.7.0-rc.1"}',
       n3: '{"protocol":6,"release":"0.6.0) versus n0 (1.0.0"}',
     };
@@ -37,7 +37,7 @@ describe('a member that knows of different states', () => {
       return splitProblems(member)[0]?.message;
     };
     expect(await named()).toContain(
-      `after sequence 64: n0 (0.5), n1 (${VERSION}) versus n2 (0.7.0-rc.1) versus n3 (unknown release).`,
+      `after sequence 64: n0 (0.6.0), n1 (${VERSION}) versus n2 (0.7.0-rc.1) versus n3 (unknown release).`,
     );
     Object.assign(responses, { n2: 'null', n3: '{"release":"0.6.1"}' });
     expect(await named()).toContain('versus n2 (0.7.0-rc.1) versus n3 (0.6.1).');

@@ -4,6 +4,7 @@ import { unreadyBecause } from './unready';
 
 const REFUSED: SubscriptionState = { problem: () => 'refused', isServing: () => true };
 const UNCONFIRMED: SubscriptionState = { problem: () => undefined, isServing: () => false };
+const AWAITS_ROLLOUT = { message: 'waits', awaitsRollout: true };
 
 describe("a member's readiness check", () => {
   it.each([
@@ -21,6 +22,13 @@ describe("a member's readiness check", () => {
       'fails until the broker confirms the subscriptions',
       { subscriptions: UNCONFIRMED },
       ['the broker has not confirmed its subscriptions yet'],
+    ],
+    ['fails during a migration', { migration: { message: 'migrates', awaitsRollout: false } }, ['migrates']],
+    ['passes while a migration waits for the rollout', { migration: AWAITS_ROLLOUT, subscriptions: UNCONFIRMED }, []],
+    [
+      'fails while a migration waits for the rollout, if no peer is reachable',
+      { migration: AWAITS_ROLLOUT, reachable: [] },
+      ['it cannot exchange messages with a quorum'],
     ],
     ['fails after a shutdown request', { willStop: true }, ['it is about to stop']],
   ])('%s', (_, picture, reasons) => {

@@ -33,7 +33,7 @@ export const ownView = ({ members }: SwarmView, nodeId: string): MemberView | un
  * clock, if the members with correct clocks are too few for a quorum. Without this exception, no member would serve
  * requests.
  */
-export function absentBecause(member: StatusPort): readonly string[] {
+function idleBecause(member: StatusPort): readonly string[] {
   if (member.halt !== undefined) return [member.halt.message];
   const swarm = member.swarm();
   const own = ownView(swarm, member.nodeId);
@@ -52,6 +52,10 @@ export function absentBecause(member: StatusPort): readonly string[] {
   return reasons.filter((reason) => reason !== undefined);
 }
 
+/** Returns the reasons why a member takes no calls from the shared API subjects, and submits no requests of its own. */
+export const absentBecause = (member: StatusPort): readonly string[] =>
+  member.migration === undefined ? idleBecause(member) : [...idleBecause(member), member.migration.message];
+
 /**
  * Returns the reason why a member lacks required subscriptions, or undefined if it has them all. A member subscribes to
  * the shared API subjects only once it participates, so the broker may reject a subscription well after startup.
@@ -65,9 +69,14 @@ export function brokerProblemOf(member: StatusPort): string | undefined {
 /**
  * Returns the reasons why a member is not ready. The list is empty if the member participates and has all required
  * subscriptions.
+ *
+ * A member whose migration waits for members of an older release is ready. A rollout replaces the next member only when
+ * this one is ready, so each would otherwise wait for the other.
  */
-export const unreadyBecause = (member: StatusPort): readonly string[] =>
-  [...absentBecause(member), brokerProblemOf(member)].filter((reason) => reason !== undefined);
+export function unreadyBecause(member: StatusPort): readonly string[] {
+  const reasons = member.migration?.awaitsRollout === true ? idleBecause(member) : absentBecause(member);
+  return [...reasons, brokerProblemOf(member)].filter((reason) => reason !== undefined);
+}
 
 /**
  * Returns the reasons of `unreadyBecause`. If the member cannot reach a quorum, they include a different genesis. Peers

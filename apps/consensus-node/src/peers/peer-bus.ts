@@ -16,7 +16,7 @@ interface Link {
 
 /**
  * Sends requests, and authenticates those to other members (Spec §13.8). The handshake uses the headers of calls that
- * are made anyway, so no call waits for it, and a member of release 0.4.0 ignores it.
+ * are made anyway, so no call waits for it.
  */
 export class PeerBus implements Pick<Bus, 'request' | 'status'> {
   private readonly links = new Map<NodeId, Link>();

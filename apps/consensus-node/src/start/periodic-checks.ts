@@ -65,6 +65,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
         ? this.genesisWatch.problems()
         : [{ code: 'execution_failed', message: member.halt.message }],
     );
+    problems.add(() => (member.migration ? [{ code: 'migrating', message: member.migration.message }] : []));
     problems.add(() => splitProblems(member));
     problems.add(() => byzantineProblems(member));
     problems.add(() => this.expiryWatch.problems());

@@ -43,10 +43,6 @@ function createSwarm(silent: readonly string[] = [], isBusy = false, delaysMs: R
     attesters: attestersOf(member.nodeId),
     asked,
     replaceN2,
-    useProtocol: (protocol: number) => {
-      const members = committee.table.members.map((each) => ({ ...each, protocol }));
-      committee = new Committee({ ...committee.table, members }, nativeHash);
-    },
     signatureOf: (name: string) => attestersOf(nodeId(name)).attest(QUESTION, ANSWER),
   };
 }
@@ -105,14 +101,10 @@ describe('a member that asks peers in advance to sign the result of a still unde
     expect(attesters.askEarly(QUESTION).size).toBe(1);
   });
 
-  it.each([
-    [5, 10],
-    [6, 2],
-  ])('in protocol %d, sends %d messages for ten envelopes', async (protocol, messages) => {
-    const { attesters, asked, useProtocol, signatureOf } = createSwarm();
-    useProtocol(protocol);
+  it('sends two messages for ten envelopes', async () => {
+    const { attesters, asked, signatureOf } = createSwarm();
     const early = Array.from({ length: 10 }, () => [...attesters.askEarly(QUESTION).values()]);
     expect(await Promise.all(early.flat())).toEqual(Array(10).fill(signatureOf('n2')));
-    expect(asked).toHaveLength(messages);
+    expect(asked).toHaveLength(2);
   });
 });

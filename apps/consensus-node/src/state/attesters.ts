@@ -1,7 +1,7 @@
 import { askMembers } from '@concordat/client';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { type Bus } from '@concordat/nats';
-import { type Committee, type MemberIndex, type NodeId, supports, toBase64Url } from '@concordat/protocol';
+import { type Committee, type MemberIndex, type NodeId, toBase64Url } from '@concordat/protocol';
 import {
   type Attestation,
   type AttestedBounds,
@@ -194,8 +194,7 @@ export class Attesters {
   }
 
   private responseOf(node: NodeId, question: Question, isEarly: boolean): Promise<unknown> {
-    if ('envelope' in question && supports(this.ports.committee().table, 'attestationGroups'))
-      return this.groups.request(node, question.envelope, isEarly);
+    if ('envelope' in question) return this.groups.request(node, question.envelope, isEarly);
     return this.ports.ask(node, question).catch(() => undefined);
   }
 

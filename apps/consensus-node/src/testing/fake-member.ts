@@ -153,6 +153,8 @@ export class FakeMember implements MemberPort {
   willStop = false;
   isLeaving = false;
   halt: MemberPort['halt'];
+  migration: MemberPort['migration'];
+  migrationSignatures: MemberPort['migrationSignatures'] = () => [];
   readonly membership = new Membership({
     hash: nativeHash,
     swarmId: this.swarmId,

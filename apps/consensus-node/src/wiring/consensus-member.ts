@@ -27,6 +27,8 @@ import { PeerReleases } from '../member/peer-releases';
 import { QuotaWatch } from '../member/quota-watch';
 import { sampleMetrics } from '../member/sample-metrics';
 import { askHealth, NodeSurvey } from '../member/node-survey';
+import { buildMigration } from '../migration/build-migration';
+import { type Migration, type MigrationStatus } from '../migration/migration';
 import { askOrchestrator } from '../requests/ask-orchestrator';
 import { askValidator } from '../requests/ask-validator';
 import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';
@@ -82,6 +84,7 @@ export class ConsensusMember implements MemberPort {
   private stopping: Promise<void> | undefined;
   private readonly host: ReplicaPart['host'];
   private readonly clientSweeper: ClientSweeper;
+  private readonly migrator: Migration;
 
   constructor(
     @Inject(MEMBER_OPTIONS) private readonly options: MemberOptions,
@@ -132,6 +135,13 @@ export class ConsensusMember implements MemberPort {
     this.disk = buildDisk(this, options, requests.order, () => host.retained());
     this.quotas = new QuotaWatch(this, logger);
     this.releases = new PeerReleases(this, network.peerBus);
+    this.migrator = buildMigration(identity, network.peerBus, {
+      committee: () => this.committee,
+      state: () => this.state(),
+      order: requests.order,
+      monotonicMs: () => this.monotonicMs(),
+      logger,
+    });
 
     back.connect({ host, totals, disk: this.disk, onExecutionFailed: (failure) => this.onExecutionFailed(failure) });
     metrics.bus.follow(bus);
@@ -144,6 +154,14 @@ export class ConsensusMember implements MemberPort {
 
   get committee(): Committee {
     return this.host.runtime.committee;
+  }
+
+  get migration(): MigrationStatus | undefined {
+    return this.migrator.status;
+  }
+
+  migrationSignatures(protocol: number): readonly Uint8Array[] {
+    return this.migrator.signatures(protocol);
   }
 
   /** Subscribes to the other members' messages and starts participating. */
@@ -293,6 +311,7 @@ export class ConsensusMember implements MemberPort {
    */
   sweep(): void {
     if (this.halt !== undefined) return;
+    void this.migrator.check();
     this.swarmKeys.look();
     this.control.look();
     this.replica.replays.keep(systemClock.monotonicMs());

@@ -15,6 +15,7 @@ import { PROPOSALS } from './operations/proposals';
 import { PROTECTION, SECURITY_STATUS, THREATS } from './operations/protection';
 import { SNAPSHOTS } from './operations/snapshots';
 import { STATE } from './operations/state';
+import { MIGRATION } from './operations/migration';
 import { EPOCH_CONFIRMATION, EPOCHS, SWARM } from './operations/swarm';
 import { SWARM_KEY } from './operations/swarm-key';
 import { TICKETS } from './operations/tickets';
@@ -32,6 +33,7 @@ export const OPERATIONS = {
   ...SWARM,
   ...EPOCHS,
   ...EPOCH_CONFIRMATION,
+  ...MIGRATION,
   ...SNAPSHOTS,
   ...MEMBERS,
   ...CHANGES,

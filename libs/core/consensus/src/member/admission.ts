@@ -87,10 +87,7 @@ export class Admission {
         'the signing key is not admitted with a role that may write, or its admission has ended, or its delegation is invalid: see `concordat client show`',
       );
     if (isAboutState(envelope) && !supports(committee.table, 'sharedState'))
-      return reject(
-        'malformed',
-        'requests on keys, locks and tickets need protocol 2, but the swarm runs protocol 1: see `concordat member upgrade`',
-      );
+      return reject('malformed', "protocol 1 does not support requests of category 'state'");
     const { requestLifetimeMaxMs, logTimeBoundMs, batchRequestsMax, batchBytesMax } = committee.table;
     const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.batch + BATCH_OVERHEAD_BYTES.envelope;
     if (envelope.summary.count > batchRequestsMax || size > batchBytesMax) {

@@ -1,10 +1,10 @@
-import { OBSERVER, QUIET_INTERVAL_MS, supports, type Digest, type Millis } from '@concordat/protocol';
+import { OBSERVER, QUIET_INTERVAL_MS, type Digest, type Millis } from '@concordat/protocol';
 import type { Context } from './context';
 
 /**
  * Decides when the next STATUS is due (Spec §10.1).
  *
- * By default, a member sends STATUS at every tick. In PBFT from protocol 2, a member that makes progress sends it at
+ * By default, a member sends STATUS at every tick. In PBFT, a member that makes progress sends it at
  * every second tick, because its votes carry the same information.
  *
  * With `idleStatusIntervalMs`, a member that is idle or makes progress sends STATUS only at that longer interval, and
@@ -25,8 +25,7 @@ export class Heartbeat {
   readonly votesCountAsHeartbeats: boolean;
 
   constructor(private readonly context: Context) {
-    const { table } = context.committee;
-    this.votesCountAsHeartbeats = table.engine === 'pbft' && supports(table, 'votesAsHeartbeats');
+    this.votesCountAsHeartbeats = context.committee.table.engine === 'pbft';
   }
 
   /** Records that a STATUS is being sent. */

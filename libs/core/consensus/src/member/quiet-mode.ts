@@ -1,4 +1,4 @@
-import { OBSERVER, QUIET_INTERVAL_MS, supports, type Millis } from '@concordat/protocol';
+import { isServed, OBSERVER, QUIET_INTERVAL_MS, type Millis } from '@concordat/protocol';
 import type { PeerState } from '../replica';
 import type { Context } from './context';
 
@@ -18,8 +18,9 @@ export class QuietMode {
 
   constructor(private readonly context: Context) {
     const { quietAfterMs = Infinity, idleStatusIntervalMs, statusIntervalMs } = context.config;
+    // Members of an older release, which may still run before a migration, cannot decode the announcement.
     const isOn =
-      supports(context.committee.table, 'quietMode') &&
+      isServed(context.committee.table) &&
       context.self !== OBSERVER &&
       idleStatusIntervalMs === undefined &&
       statusIntervalMs < QUIET_INTERVAL_MS;

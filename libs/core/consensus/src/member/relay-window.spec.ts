@@ -1,6 +1,6 @@
 import { sequence, type Digest, type Priority } from '@concordat/protocol';
 import { contextOfEndingEpoch } from '../testing/ending-epoch';
-import { envelopeOf } from '../testing/fixtures';
+import { envelopeOf, testCommittee } from '../testing/fixtures';
 import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
 import { Relay } from './relay';
 import { Timeouts } from './timeouts';
@@ -9,7 +9,8 @@ import { Timeouts } from './timeouts';
 const LARGE = { count: 3, text: 'x'.repeat(60_000) };
 
 function member() {
-  const context = contextOfEndingEpoch(new Timeouts(DEFAULT_REPLICA_CONFIG));
+  // HotStuff relays to all members, so the pool lists an envelope as soon as it is released.
+  const context = contextOfEndingEpoch(new Timeouts(DEFAULT_REPLICA_CONFIG), testCommittee(4, { engine: 'hotstuff' }));
   const setBoundary = (value: number): void =>
     void Object.defineProperty(context, 'boundary', { value, configurable: true });
   const relay = new Relay(context);

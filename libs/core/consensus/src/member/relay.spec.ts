@@ -22,11 +22,7 @@ const TO_LEADER = 'send requests to 0';
 const TO_ALL = 'broadcast requests';
 
 describe('a client request accepted by a member', () => {
-  it('is broadcast to all members in protocol version 1', () => {
-    expect(relays(submit(member({ protocol: 1 }), 'A'))).toEqual([TO_ALL]);
-  });
-
-  it('is forwarded immediately, and only to the leader, in protocol version 2', () => {
+  it('is forwarded immediately, and only to the leader', () => {
     expect(relays(submit(member(), 'A'))).toEqual([TO_LEADER]);
   });
 
@@ -141,9 +137,7 @@ describe('a client request accepted by a member', () => {
   );
 
   it('is broadcast by a leader that cannot propose it yet', () => {
-    const busy = (protocol: number) =>
-      submit(submit(member({ self: 0, protocol, config: { eagerDepth: 1 } }), 'A'), 'B');
-    expect(relays(after(busy(1), 5).timer('relay'))).toEqual(['start relay 5', TO_ALL]);
-    expect(relays(tick(busy(2), 100))).toEqual([TO_ALL]);
+    const busy = submit(submit(member({ self: 0, config: { eagerDepth: 1 } }), 'A'), 'B');
+    expect(relays(tick(busy, 100))).toEqual([TO_ALL]);
   });
 });

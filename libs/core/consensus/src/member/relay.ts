@@ -1,7 +1,6 @@
 import {
   BATCH_OVERHEAD_BYTES,
   PRIORITIES,
-  supports,
   type Digest,
   type Envelope,
   type MemberIndex,
@@ -25,8 +24,8 @@ const DELAY_SHARE_MAX = 0.25;
 
 /**
  * Forwards the envelopes that this member admitted to the other members (Spec §3.5). If a request waits a long time,
- * all members must learn of it; otherwise this member would time out and start a view change alone. From protocol 2 on,
- * PBFT forwards a request only to the leader at first, and the other members usually learn of the request from the
+ * all members must learn of it; otherwise this member would time out and start a view change alone. PBFT
+ * forwards a request only to the leader at first, and the other members usually learn of the request from the
  * leader's proposal.
  */
 export class Relay {
@@ -61,7 +60,7 @@ export class Relay {
   ) {
     const { table } = context.committee;
     this.windows = PRIORITIES.map(() => new RelayWindow(context));
-    this.asksLeaderFirst = table.engine === 'pbft' && supports(table, 'leaderFirstRelay');
+    this.asksLeaderFirst = table.engine === 'pbft';
   }
 
   /** Queues an envelope that this member has admitted. */
@@ -85,7 +84,7 @@ export class Relay {
 
   /**
    * Runs at the end of an event-loop turn. Relays the first envelope of a burst immediately, and the rest together a
-   * little later. In protocol 1 and in HotStuff, the leader delays even the first envelope, because its next proposal
+   * little later. In HotStuff, the leader delays even the first envelope, because its next proposal
    * will deliver most of the envelopes anyway.
    */
   onDrained(): void {

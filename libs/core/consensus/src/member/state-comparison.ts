@@ -1,5 +1,5 @@
 import {
-  supports,
+  isServed,
   type Committee,
   type Digest,
   type MemberIndex,
@@ -37,7 +37,8 @@ export class StateComparison {
     private readonly context: Context,
     private readonly checkpoints: Checkpoints,
   ) {
-    this.reportsWhenIdle = context.votes && supports(context.committee.table, 'idleStateDigests');
+    // Members of an older release, which may still run before a migration, cannot decode the digest.
+    this.reportsWhenIdle = context.votes && isServed(context.committee.table);
   }
 
   /** Runs after every event, and hashes the state once this member is idle. Throws an ExecutionFailure. */

@@ -9,7 +9,6 @@ type Outcome = 'stops' | 'has no margin' | 'has a margin';
 const running = (keys: readonly string[], protocol = 2): NodeReport => ({
   protocol,
   publicKeys: keys.map(keyOf),
-  listsAllKeys: true,
 });
 const DOWN: NodeReport = { unavailable: 'does not respond' };
 const withMembers = (table: EpochTable, fieldsOf: (index: number) => Partial<Member>): EpochTable => ({
@@ -138,8 +137,8 @@ it.each<[Reports, string | undefined]>([
     'after this change, the swarm tolerates no further failure (n2 does not have the key that the member table would list)',
   ],
   [
-    { n2: { protocol: 1, publicKeys: [keyOf('n2')], listsAllKeys: false }, n3: DOWN },
-    'this change would stop the swarm: a decision would need 3 votes, but the members that could vote have 2 (n2 runs a release that does not report whether it has the new key; n3 does not respond)',
+    { n2: running(['n2']), n3: DOWN },
+    'this change would stop the swarm: a decision would need 3 votes, but the members that could vote have 2 (n2 does not have the key that the member table would list; n3 does not respond)',
   ],
 ])('the warning names each member that could not vote, with the reason (%#)', (reports, warning) => {
   expect(quorumWarning(check(FOUR, ROTATION, reports))).toBe(warning);

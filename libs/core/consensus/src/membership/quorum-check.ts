@@ -21,8 +21,6 @@ export type NodeReport =
       readonly protocol: number;
       /** The signing keys that the process can use. */
       readonly publicKeys: readonly Uint8Array[];
-      /** False if the release does not report its keys, so that it may have others. */
-      readonly listsAllKeys: boolean;
     };
 
 /** Who could vote under a member table, if the nodes stay as they are. */
@@ -60,9 +58,7 @@ function whyNotVoting(member: Member, protocol: number, report: NodeReport | und
   if (report.protocol < protocol)
     return `runs a release that supports only protocol ${String(report.protocol)}, but the swarm would use protocol ${String(protocol)}`;
   if (report.publicKeys.some((key) => equalBytes(key, member.publicKey))) return undefined;
-  return report.listsAllKeys
-    ? 'does not have the key that the member table would list'
-    : 'runs a release that does not report whether it has the new key';
+  return 'does not have the key that the member table would list';
 }
 
 /**

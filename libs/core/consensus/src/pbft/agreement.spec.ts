@@ -145,9 +145,9 @@ const rows: Row[] = [
     effects: ['persist batch', 'prePrepare 0/1 A', 'persist prepared', 'commit 0/1 A'],
   },
   {
-    name: 'as a backup, broadcasts the requests of its clients',
+    name: 'as a backup, forwards the requests of its clients to the leader',
     run: (m) => m.submit(envelopeOf('A')).drained(),
-    effects: ['broadcast requests'],
+    effects: ['send requests to 0'],
   },
 ];
 
@@ -166,7 +166,9 @@ describe('a PBFT member in normal operation', () => {
     expect(leader.takeEffects()).toEqual(['persist batch', 'prePrepare 0/1 A', 'persist batch', 'prePrepare 0/2 B']);
     // The leader could not yet propose all envelopes. After a short delay, it relays those that are still waiting to
     // the other members.
+    leader.now += 100;
     expect(leader.timer('relay').takeEffects()).toEqual(['broadcast requests']);
+    leader.now -= 100;
     for (const sender of [1, 2, 3]) leader.commit(sender, 'A');
     leader.drained();
     expect(leader.takeEffects()).toEqual(['execute 1 A [0]', 'persist batch', 'prePrepare 0/3 C']);
@@ -186,13 +188,13 @@ describe('a PBFT member in normal operation', () => {
     },
   );
 
-  it('forwards the first client request of a burst to its peers immediately, and the rest later in one message', () => {
+  it('forwards the first client request of a burst to the leader immediately, and the rest later in one message', () => {
     const member = new Driver(1);
     member.submit(envelopeOf('A')).drained().submit(envelopeOf('B')).drained().submit(envelopeOf('C')).drained();
-    expect(member.takeEffects()).toEqual(['broadcast requests']);
-    expect(member.timer('relay').takeEffects()).toEqual(['broadcast requests']);
+    expect(member.takeEffects()).toEqual(['send requests to 0']);
+    expect(member.timer('relay').takeEffects()).toEqual(['send requests to 0']);
     member.now += 5;
-    expect(member.submit(envelopeOf('D')).drained().takeEffects()).toEqual(['broadcast requests']);
+    expect(member.submit(envelopeOf('D')).drained().takeEffects()).toEqual(['send requests to 0']);
   });
 
   it('reports the phase and the vote counts of a pending request bundle', () => {

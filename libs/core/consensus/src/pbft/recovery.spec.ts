@@ -98,7 +98,7 @@ describe('a restarted PBFT member', () => {
 
   it('stays out of the view that it had left, and repeats its VIEW-CHANGE', () => {
     const member = new Durable(1);
-    member.submit(envelopeOf('A')).timer('progress');
+    member.submitIgnored(envelopeOf('A')).timer('progress');
     const again = member.restarted();
     expect(again.start().takeEffects()).toEqual([
       'forward viewChange to 0',
@@ -165,7 +165,7 @@ describe('a restarted PBFT member', () => {
 
   it('skips the view that it last requested and requests the next, if its write-ahead log ends in a torn write', () => {
     const member = new Durable(1);
-    member.submit(envelopeOf('A')).timer('progress');
+    member.submitIgnored(envelopeOf('A')).timer('progress');
     const again = member.restarted({ tornTail: true });
     expect(again.start().takeEffects()).toContain('viewChange 2 {}');
     const parts = [0, 2, 3].map((sender) => again.viewChange(sender, 1));
@@ -187,7 +187,7 @@ describe('a restarted PBFT member', () => {
 
   it('carries its state and its pending VIEW-CHANGE over into a new write-ahead log file', () => {
     const member = new Durable(1);
-    member.submit(envelopeOf('A')).timer('progress');
+    member.submitIgnored(envelopeOf('A')).timer('progress');
     const { records, votes } = member.replica.base();
     expect(records.map((record) => record.kind)).toEqual(['state']);
     expect(votes.map((message) => message.kind)).toEqual(['viewChange']);

@@ -16,7 +16,7 @@ const ALL = ['start ', 'cancel ', 'broadcast status', 'admit'];
 /** Returns a member with one pending request, so that its progress timer is running. */
 function waiting(self: number): Driver {
   const member = new Driver(self);
-  member.submit(envelopeOf('A'));
+  member.submitIgnored(envelopeOf('A'));
   member.takeEffects();
   return member;
 }
@@ -89,7 +89,7 @@ describe('view change handling in a PBFT member', () => {
 
   it('times out on a censored request even while other requests are decided', () => {
     const member = new Driver(1);
-    member.submit(envelopeOf('censored'));
+    member.submitIgnored(envelopeOf('censored'));
     expect(member.takeEffects(ALL)).toContain('start progress 500');
     for (let sequence = 1; sequence <= 4; sequence++) {
       member.prePrepare(`X${String(sequence)}`, { sequence });

@@ -133,6 +133,13 @@ export class Driver {
     return this.feed({ kind: 'submit', ...this.moment, envelope });
   }
 
+  /** Submits an envelope that the leader ignores, and waits until this member has relayed it to all members. */
+  submitIgnored(envelope: Authentic): this {
+    this.submit(envelope).drained();
+    this.now += 100;
+    return this.timer('relay');
+  }
+
   /** Returns a message from `sender` with a stub signature. */
   signAs(sender: number, draft: Draft): Signed {
     return signMessage(

@@ -3,7 +3,6 @@ import { sequence, view } from '../ids';
 import { createSwarm, someDigest } from '../testing/swarm';
 import { decodeFrame, decodePayload, encodeMessage } from './codec';
 import { isRejection } from './rejection';
-import { checkContent } from './validity';
 
 const stateDigest = someDigest('state');
 const status = {
@@ -30,12 +29,4 @@ describe('the state digest in a STATUS', () => {
       expect(isRejection(frame) ? frame : decodePayload(portableHash, frame, swarm.limits)).toEqual(message);
     },
   );
-
-  it.each([
-    [5, 'malformed'],
-    [6, undefined],
-  ])('is valid only from protocol 6 (protocol %i: %s)', (protocol, code) => {
-    const swarm = createSwarm({ table: { protocol } });
-    expect(checkContent(swarm.context, swarm.signMessage(1, { ...status, stateDigest }))?.code).toBe(code);
-  });
 });

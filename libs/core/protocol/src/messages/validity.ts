@@ -17,7 +17,6 @@ import type {
   Signed,
   SnapshotOffer,
   Statement,
-  Status,
   ViewChange,
   Vote,
 } from './messages';
@@ -170,22 +169,12 @@ export function checkContent(context: ValidityContext, message: Signed): Rejecti
       return checkSnapshot(context, message);
     case 'batch':
       return checkEnvelopes(context, message.batch.envelopes);
-    case 'status':
-      return checkStatus(context, message);
     // A chunk is verified later, against the offer to which it belongs.
     case 'chunk':
     case 'fetch':
+    case 'status':
       return undefined;
   }
-}
-
-function checkStatus({ epochs, committee }: ValidityContext, message: Status): Rejection | undefined {
-  const { table } = epochs.of(message.epoch) ?? committee;
-  if (message.quietIntervalMs !== undefined && !supports(table, 'quietMode'))
-    return reject('malformed', 'a STATUS must not announce a quiet interval before protocol 3');
-  if (message.stateDigest !== undefined && !supports(table, 'idleStateDigests'))
-    return reject('malformed', 'a STATUS must not contain a state digest before protocol 6');
-  return undefined;
 }
 
 function checkProof(context: ValidityContext, { change }: EpochProof): Rejection | undefined {

@@ -21,6 +21,7 @@ import { attestation, WAITING_MAX } from './state-fields';
 
 const PROBLEM_CODES = [
   'execution_failed',
+  'migrating',
   'states_differ',
   'checkpoint_blocked',
   'byzantine_member',

@@ -85,7 +85,7 @@ export function natsReader(
     return (payload, header) =>
       payload instanceof Uint8Array ? readEnvelope(payload, header) : { request: parsed(own, payload) };
   const [item] = others;
-  if (item?.http?.startsWith('POST') === true || item?.selectedBy !== undefined) {
+  if (item?.http?.startsWith('POST') === true || others.some(({ selectedBy }) => selectedBy !== undefined)) {
     const first = { ...operation, read: natsReader(operation) };
     const readers = [first, ...others.map((each) => ({ ...each, read: natsReader(each) }))];
     return (payload, ...rest) => (selectOperation(readers, payload) ?? first).read(payload, ...rest);

@@ -187,7 +187,7 @@ export class CatchUp implements Connectivity {
   }
 
   /**
-   * Records a consensus message. Where votes replace heartbeats (PBFT from protocol 2), a vote for a new sequence
+   * Records a consensus message. Where votes replace heartbeats (PBFT), a vote for a new sequence
    * counts as a heartbeat.
    */
   onVote({ sender, sequence }: Statement): void {

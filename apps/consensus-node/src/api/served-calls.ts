@@ -22,10 +22,12 @@ const STORED_DECISIONS: ReadonlySet<OperationName | undefined> = new Set([
 ] as const);
 
 /**
- * Throws an ApiError if the member has halted and no longer serves the operation. The code is NO_QUORUM, because the
- * clients of all releases then know that the call had no effect, and try another member.
+ * Throws an ApiError if the member has halted or is migrating, and does not serve the operation meanwhile. The code is
+ * NO_QUORUM, because clients then know that the call had no effect, and try another member.
  */
-export function checkNotHalted({ halt }: StatusPort, name?: OperationName): void {
-  if (halt === undefined || SERVED.has(name) || (STORED_DECISIONS.has(name) && !halt.wasExecuted)) return;
-  throw new ApiError(503, 'NO_QUORUM', halt.message);
+export function checkServed({ halt, migration }: StatusPort, name?: OperationName): void {
+  if (halt !== undefined && !SERVED.has(name) && !(STORED_DECISIONS.has(name) && !halt.wasExecuted))
+    throw new ApiError(503, 'NO_QUORUM', halt.message);
+  if (migration !== undefined && !SERVED.has(name) && !STORED_DECISIONS.has(name) && name !== 'approve_migration')
+    throw new ApiError(503, 'NO_QUORUM', migration.message);
 }
