@@ -390,6 +390,19 @@ export const STATE_RULES = [
     killers: [test('protocol/utf8')],
   },
   {
+    name: 'state-request-rejects-minus-zero-early',
+    section: '14.3',
+    rule: 'All releases sign the same error for -0 in a request: it is an integer, but is not canonical JSON.',
+    patches: [
+      patch(
+        'protocol/json/checks',
+        'Number.isSafeInteger(value) &&',
+        '!Object.is(value, -0) && Number.isSafeInteger(value) &&',
+      ),
+    ],
+    killers: [test('protocol/json/checks')],
+  },
+  {
     name: 'base64url-unused-bits-ignored',
     section: '0.1',
     rule: 'Bytes have one text in base64url: the unused bits of its last character are zero.',

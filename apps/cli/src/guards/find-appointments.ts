@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { signedAppointment, type SignedAppointment } from '@concordat/guards';
 import { unlessThrown } from '@concordat/protocol';
+import { validated } from '@concordat/protocol/checks';
 import { messageOf, readJson, usageError } from '@concordat/tooling';
 import { apiAt } from '../member-api';
 import { type Session } from '../session';
@@ -12,7 +13,7 @@ const HEALTH_TIMEOUT_MS = 3_000;
 export function readAppointment(file: string): SignedAppointment {
   const json = readJson(file, 'appointment');
   try {
-    return signedAppointment(json, '');
+    return validated(signedAppointment, json);
   } catch (thrown) {
     throw usageError(`${file} is not an appointment: ${messageOf(thrown)}.`, { cause: thrown });
   }
@@ -37,7 +38,7 @@ export async function findAppointments(genesisFile: string, session: Session): P
   const answers = await Promise.allSettled(
     urls.map(async (url) => {
       const health = await apiAt(url, session).call('get_guard_health', {}, { timeoutMs: HEALTH_TIMEOUT_MS });
-      return signedAppointment(health.appointment, '');
+      return validated(signedAppointment, health.appointment);
     }),
   );
   return [...answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : [])), ...inFiles(genesisFile)];

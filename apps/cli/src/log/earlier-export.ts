@@ -1,6 +1,7 @@
 import { type LogHead, signedHead, signedTicketPage } from '@concordat/audit-log';
 import { type LogHeader, logHeaderIn, logItemIn } from '@concordat/client/internal';
 import { canonicalJson, unlessThrown } from '@concordat/protocol';
+import { validated } from '@concordat/protocol/checks';
 import { newestKept, type Supersedes } from '../output/earlier-file';
 import { jsonValuesIn } from './json-values';
 
@@ -49,15 +50,15 @@ const readLog: Reader = (first, rest) => {
 function* listEntries(texts: Iterable<string>): Generator<Entry, undefined> {
   for (const text of texts) {
     const value = JSON.parse(text) as { readonly entry?: Pick<Entry, 'index'> };
-    if (value.entry === undefined) signedTicketPage(value, 'page');
+    if (value.entry === undefined) validated(signedTicketPage, value, 'page');
     else yield { index: value.entry.index, text: canonicalJson(value.entry) };
   }
 }
 
 const readList: Reader = (first, rest) => {
   const { format, head } = JSON.parse(first) as Readonly<Record<string, unknown>>;
-  const { key, value } = signedHead(head, 'head');
-  const { query } = signedTicketPage(JSON.parse(String(rest.next().value)), 'page').value;
+  const { key, value } = validated(signedHead, head, 'head');
+  const { query } = validated(signedTicketPage, JSON.parse(String(rest.next().value)), 'page').value;
   return { subject: canonicalJson([format, key, value.log, query]), head: value, entries: listEntries(rest) };
 };
 

@@ -10,6 +10,7 @@ import {
 } from '@concordat/client/internal';
 import type { DecisionRefusal } from '@concordat/client/verify';
 import { canonicalJson } from '@concordat/protocol';
+import { validated } from '@concordat/protocol/checks';
 import { CliError, EXIT, type HttpApi } from '@concordat/tooling';
 import {
   type CheckedLog,
@@ -114,7 +115,7 @@ class Download {
     const { api, pruned } = this;
     const page = await this.page({ limit: 1 });
     if (page.head === null) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
-    const recent = parsed(api, () => page.receipts.map((each) => signedReceipt(each, 'receipts')));
+    const recent = parsed(api, () => page.receipts.map((each) => validated(signedReceipt, each, 'receipts')));
     if (pruned > 0 && !recent.some(({ value }) => value.size === pruned)) throw new MissedReceipts();
     const added = recent.filter(({ value }) => value.size > pruned && value.size <= page.from);
     this.verifier.addReceipts(added);

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type KeptEntry, keptShape } from '@concordat/audit-log';
 import { RefusedRequest } from '@concordat/client';
+import { validated } from '@concordat/protocol/checks';
 import { CliError, EXIT, type HttpApi, messageOf } from '@concordat/tooling';
 
 /** The time that a logger names in `Retry-After`. */
@@ -31,7 +32,7 @@ export async function* archivedEntries(api: HttpApi, from: number, pageLimit?: n
     const page = await withRetries(() => api.call('list_log_entries', request));
     if (!('kept' in page)) throw noLog(api, 'the response has no archived entries field');
     if (page.kept.length === 0) return;
-    for (const kept of parsed(api, () => page.kept.map((each) => keptShape(each, 'kept')))) {
+    for (const kept of parsed(api, () => page.kept.map((each) => validated(keptShape, each, 'kept')))) {
       if (kept.index < next) throw noLog(api, `the archive does not advance after index ${next}`);
       next = kept.index + 1;
       yield kept;

@@ -1,7 +1,7 @@
 import { type LogHead } from '@concordat/audit-log';
 import { type LogHeader, logHeaderIn, type LogItem, logItemIn } from '@concordat/client/internal';
 import { CertificateError } from '@concordat/client/verify';
-import { ShapeError } from '@concordat/guards';
+import { ShapeError } from '@concordat/protocol/checks';
 import { jsonValuesIn, notAnExport } from './json-values';
 
 /** An exported log, not yet verified. Its items can be read only once, because the file may be a pipe. */

@@ -4,6 +4,7 @@ import { type LogHead, logName, parseLogName, restoreEvent, restoreGapIn, RESTOR
 import { fileJson, verifierPrimitives } from '@concordat/crypto';
 import { signedAppointment, type SignedAppointment, validateAppointment } from '@concordat/guards';
 import { type EpochTable, isId, supports, toBase64Url } from '@concordat/protocol';
+import { validated } from '@concordat/protocol/checks';
 import { type GuardIdentity } from '@concordat/service';
 import { type AuditLogFiles, endImport, isImported } from '@concordat/storage';
 import { newestFinding } from './newest-finding';
@@ -91,7 +92,7 @@ export class Restores {
     const { identity, folder, table, now } = this.options;
     const { verifySignature: verify } = verifierPrimitives(table().signatureScheme);
     try {
-      const appointment = signedAppointment(fileJson(readFileSync(join(folder, APPOINTMENT))), '');
+      const appointment = validated(signedAppointment, fileJson(readFileSync(join(folder, APPOINTMENT))));
       const problem = validateAppointment(appointment, { ...table(), swarmId: identity.swarmId, verify }, now());
       return problem === undefined && appointment.value.node_id === name ? appointment : undefined;
     } catch {

@@ -9,9 +9,9 @@ import {
   type NoteReader,
   type Response,
   operatorCommandShape,
-  ShapeError,
 } from '@concordat/guards';
 import { fromBase64Url, isRefusal, parseOperation, type Operation, unlessError } from '@concordat/protocol';
+import { ShapeError, validated } from '@concordat/protocol/checks';
 import { type AppliedChange } from '@concordat/shared-state';
 import { type ChosenLevel } from '../saved-state';
 import { type ChangeOutcome, type MemberChanges } from './change-members';
@@ -63,7 +63,7 @@ export class Overrides {
   /** Executes the command of an applied change. The caller must have verified the record. */
   async executeApproved(json: unknown, { time, approvers }: AppliedChange): Promise<ChangeOutcome> {
     const startMs = this.ports.monotonicMs();
-    const command = unlessError(ShapeError, () => operatorCommandShape(json, ''));
+    const command = unlessError(ShapeError, () => validated(operatorCommandShape, json));
     if (command === undefined || command.kind === 'change')
       return { done: false, detail: 'an approved override must be a valid command of the kind level or members' };
     const operators = clipped(approvers.join(', '), DETAIL_MAX);

@@ -1,5 +1,5 @@
-import { ShapeError } from '@concordat/guards';
 import { fromHex, toHex, type Hash } from '@concordat/protocol';
+import { ShapeError, validated } from '@concordat/protocol/checks';
 import { ENTRY_BYTES_MAX, entryLeaf, entryShape, entryText, NO_ENTRY, type LogEntry, type LogEvent } from './entry';
 import { LogTree, type TreeBase } from './log-tree';
 
@@ -83,7 +83,7 @@ export const isChainError = (taken: LogEntry | ChainError): taken is ChainError 
 export function readEntry(text: string): LogEntry | string {
   if (text.length > ENTRY_BYTES_MAX) return 'the entry exceeds the maximum length';
   try {
-    const entry = entryShape(JSON.parse(text), '');
+    const entry = validated(entryShape, JSON.parse(text));
     return entryText(entry) === text ? entry : 'the entry is not canonical JSON (RFC 8785)';
   } catch (error) {
     if (error instanceof ShapeError) return error.message;

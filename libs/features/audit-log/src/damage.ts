@@ -1,15 +1,15 @@
-import {
-  flag,
-  hex,
-  integer,
-  listOf,
-  record,
-  recordWith,
-  type Shaped,
-  ShapeError,
-  signedShape,
-} from '@concordat/guards';
+import { signedShape } from '@concordat/guards';
 import { canonicalJson, unlessError, unlessThrown } from '@concordat/protocol';
+import {
+  canonicalInteger,
+  type Checked,
+  flag,
+  hexDigest,
+  list,
+  record,
+  ShapeError,
+  validated,
+} from '@concordat/protocol/checks';
 import type { LogEvent } from './entry';
 import { isoTime } from './iso-time';
 import { TICKET_SOURCE } from './ticket-note';
@@ -17,12 +17,12 @@ import { TICKET_SOURCE } from './ticket-note';
 /** The maximum number of ranges in a response or a signed statement. */
 export const DAMAGED_RANGES_MAX = 64;
 
-const indexes = { from: integer(0), through: integer(0) };
+const indexes = { from: canonicalInteger(0), through: canonicalInteger(0) };
 /** The times of the nearest intact entries on both sides. Each is absent if the logger has no such entry. */
-const times = { since: integer(0), until: integer(0) };
+const times = { since: canonicalInteger(0), until: canonicalInteger(0) };
 
 /** Validates a DamagedRange. */
-const damagedRangeShape = recordWith(
+const damagedRangeShape = record(
   {
     ...indexes,
     /** True if an operator has accepted the loss with an import. */
@@ -31,13 +31,13 @@ const damagedRangeShape = recordWith(
   times,
 );
 /** Entries that the logger has written and can no longer read, with both ends included (Spec §12.11). */
-export type DamagedRange = Shaped<typeof damagedRangeShape>;
+export type DamagedRange = Checked<typeof damagedRangeShape>;
 /** Validates the ranges of a signed statement. */
-export const damagedRangesShape = listOf(damagedRangeShape, DAMAGED_RANGES_MAX);
+export const damagedRangesShape = list(DAMAGED_RANGES_MAX, damagedRangeShape);
 
-const statementShape = record({ root: hex, ranges: damagedRangesShape });
+const statementShape = record({ root: hexDigest, ranges: damagedRangesShape });
 /** The damaged ranges of the log with this root. Only the logger's signature allows an export to omit an entry. */
-export type DamageStatement = Shaped<typeof statementShape>;
+export type DamageStatement = Checked<typeof statementShape>;
 /** Validates the shape of a signed DamageStatement. */
 export const signedDamage = signedShape(statementShape);
 
@@ -85,18 +85,18 @@ export function describeRange({ from, through, since, until }: Omit<DamagedRange
   return bounds.length === 0 ? entries : `${entries} (logged ${bounds.join(' and ')})`;
 }
 
-const placeholderShape = record({ damaged: hex, index: integer(0) });
+const placeholderShape = record({ damaged: hexDigest, index: canonicalInteger(0) });
 /** Takes the place of a damaged entry in an export. `damaged` is the entry's leaf hash, so the root stays the same. */
-export type Placeholder = Shaped<typeof placeholderShape>;
+export type Placeholder = Checked<typeof placeholderShape>;
 
 /** Returns the placeholder that a line of an export contains, or undefined for any other line. */
 export function placeholderIn(text: string): Placeholder | undefined {
   if (!text.startsWith('{"damaged":')) return undefined;
-  const placeholder = unlessThrown(() => placeholderShape(JSON.parse(text), ''));
+  const placeholder = unlessThrown(() => validated(placeholderShape, JSON.parse(text)));
   return placeholder !== undefined && canonicalJson(placeholder) === text ? placeholder : undefined;
 }
 
-const noteShape = recordWith(indexes, times);
+const noteShape = record(indexes, times);
 
 /** Returns the event that records the discovery of damage. It has the form of a ticket's event: see `ticketEvent`. */
 export const damageEvent = ({ from, through, since, until }: DamagedRange): LogEvent => ({
@@ -116,7 +116,7 @@ export const damageEvent = ({ from, through, since, until }: DamagedRange): LogE
 export function damageIn(event: {
   readonly kind: string;
   readonly note?: unknown;
-}): Shaped<typeof noteShape> | undefined {
+}): Checked<typeof noteShape> | undefined {
   const { about, ...range } = Object(event.note) as Record<string, unknown>;
-  return about === 'damage' ? unlessError(ShapeError, () => noteShape(range, 'note')) : undefined;
+  return about === 'damage' ? unlessError(ShapeError, () => validated(noteShape, range, 'note')) : undefined;
 }

@@ -1,24 +1,15 @@
 import {
   validateAppointment,
-  hex,
-  id,
-  integer,
   isSignedByItsKey,
-  listOf,
-  record,
-  ShapeError,
   signedAppointment,
   signedShape,
   signValue,
   type KeyVerifier,
   type KeySigner,
-  type Shaped,
   type Signed,
   type SignedAppointment,
   listedAppointment,
-  recordWith,
   type GuardAuthority,
-  type Shape,
 } from '@concordat/guards';
 import {
   canonicalJson,
@@ -31,6 +22,17 @@ import {
   type Digest,
   type Hash,
 } from '@concordat/protocol';
+import {
+  canonicalInteger,
+  type Check,
+  type Checked,
+  hexDigest,
+  id,
+  list,
+  record,
+  ShapeError,
+  validated,
+} from '@concordat/protocol/checks';
 import { parseLogName } from './log-name';
 
 /** Validates a log head. */
@@ -38,12 +40,12 @@ const headShape = record({
   /** The log's name, which is the logger's node id until a restore (see `logName`). */
   log: id,
   /** The number of entries. */
-  size: integer(1),
+  size: canonicalInteger(1),
   /** The Merkle root of the entries. */
-  root: hex,
+  root: hexDigest,
 });
 /** The size and root of a log at one point in time. Any two heads of the same log must be consistent (RFC 9162). */
-export type LogHead = Shaped<typeof headShape>;
+export type LogHead = Checked<typeof headShape>;
 /** Validates the shape of a signed head. */
 export const signedHead = signedShape(headShape);
 
@@ -55,16 +57,16 @@ const growthFields = {
    * The proof that this head extends the last head that the members recorded for this log. It is empty for the first
    * head.
    */
-  proof: listOf(hex, PROOF_MAX),
+  proof: list(PROOF_MAX, hexDigest),
 };
-const growthShape = recordWith(growthFields, { appointment: signedAppointment });
+const growthShape = record(growthFields, { appointment: signedAppointment });
 /** Before protocol 3, the appointment is required. The order of the fields determines which error is reported. */
 const appointedGrowthShape = record({ head: signedHead, appointment: signedAppointment, proof: growthFields.proof });
 /**
  * The payload of a `log_head` request, which asks the members to record the current size and root of an audit log (Spec
  * §12.6).
  */
-export type LogGrowth = Shaped<typeof growthShape>;
+export type LogGrowth = Checked<typeof growthShape>;
 
 export const signHead = (swarmId: Digest, head: LogHead, signer: KeySigner): Signed<LogHead> =>
   signValue('log-head', swarmId, head, signer);
@@ -74,9 +76,9 @@ export const encodeGrowth = (growth: LogGrowth): Uint8Array => utf8Bytes(canonic
 
 /** Validates a JSON value as a `log_head` request. Returns an error message if it is invalid. */
 export function growthIn(json: unknown, needsAppointment = false): LogGrowth | string {
-  const shape: Shape<LogGrowth> = needsAppointment ? appointedGrowthShape : growthShape;
+  const shape: Check<LogGrowth> = needsAppointment ? appointedGrowthShape : growthShape;
   try {
-    return shape(json, '');
+    return validated(shape, json);
   } catch (error) {
     if (error instanceof ShapeError) return error.message;
     throw error;

@@ -1,17 +1,6 @@
-import {
-  hex,
-  id,
-  integer,
-  listOf,
-  record,
-  signedShape,
-  signValue,
-  text,
-  type KeySigner,
-  type Shaped,
-  type Signed,
-} from '@concordat/guards';
+import { signedShape, signValue, type KeySigner, type Signed } from '@concordat/guards';
 import { fromHex, toHex, verifyMerklePath, type Digest, type Hash } from '@concordat/protocol';
+import { canonicalInteger, type Checked, hexDigest, id, list, record, string } from '@concordat/protocol/checks';
 import type { ChainBase, LogChain } from './chain';
 import { ENTRY_BYTES_MAX, entryLeaf } from './entry';
 import { validateGrowth } from './head';
@@ -20,26 +9,26 @@ import { LogTree } from './log-tree';
 const receiptShape = record({
   log: id,
   /** The number of pruned entries, counted from the start of the log. */
-  size: integer(1),
+  size: canonicalInteger(1),
   /** The Merkle root of the pruned entries. */
-  root: hex,
+  root: hexDigest,
   /**
    * The roots of the largest complete subtrees that cover the pruned entries, from left to right. These roots are
    * enough to compute the root of the log without the pruned entries.
    */
-  roots: listOf(hex, 53),
+  roots: list(53, hexDigest),
   /** The leaf hash of the last pruned entry. */
-  previous: hex,
+  previous: hexDigest,
   /** The consistency proof (RFC 9162) from the previous receipt's root; empty for the first receipt. */
-  growth: listOf(hex, 128),
+  growth: list(128, hexDigest),
   /** The time of pruning in milliseconds since 1970, by the logger's clock. */
-  at: integer(0),
+  at: canonicalInteger(0),
 });
 /**
  * The record that the memory logger signs when it prunes the oldest entries. With this record, a verifier can still
  * compute the log's roots from the remaining entries.
  */
-export type PruningReceipt = Shaped<typeof receiptShape>;
+export type PruningReceipt = Checked<typeof receiptShape>;
 /** Validates the shape of a signed pruning receipt. */
 export const signedReceipt = signedShape(receiptShape);
 
@@ -94,15 +83,15 @@ export function validateReceipts(hash: Hash, receipts: readonly PruningReceipt[]
  */
 export const keptShape = record({
   /** The size of the tree that the inclusion proof is for. */
-  size: integer(1),
-  root: hex,
-  index: integer(0),
-  path: listOf(hex, 64),
+  size: canonicalInteger(1),
+  root: hexDigest,
+  index: canonicalInteger(0),
+  path: list(64, hexDigest),
   /** The entry's text. */
-  entry: text(ENTRY_BYTES_MAX),
+  entry: string(ENTRY_BYTES_MAX),
 });
 /** An entry that was archived when its file was pruned. */
-export type KeptEntry = Shaped<typeof keptShape>;
+export type KeptEntry = Checked<typeof keptShape>;
 
 /** Returns true if the inclusion proof shows that the entry is in the tree with the given size and root. */
 export const isIncluded = (hash: Hash, { index, size, path, root, entry }: KeptEntry): boolean =>

@@ -1,12 +1,12 @@
-import { hex, id, integer, oneOf, record, ShapeError } from '@concordat/guards';
 import { unlessError } from '@concordat/protocol';
+import { canonicalInteger, hexDigest, id, oneOf, record, ShapeError, validated } from '@concordat/protocol/checks';
 import { readEntry } from './chain';
 import type { LogEvent } from './entry';
 import type { LogHead } from './head';
 import { logName, parseLogName } from './log-name';
 import { TICKET_SOURCE } from './ticket-note';
 
-const noteShape = record({ about: oneOf(['restore']), log: id, size: integer(1), root: hex });
+const noteShape = record({ about: oneOf(['restore']), log: id, size: canonicalInteger(1), root: hexDigest });
 
 /** The record of a restore: the witnessed head that the restored log does not reach (Spec §12.7). */
 export interface RestoreGap extends LogHead {
@@ -25,7 +25,7 @@ export const restoreEvent = ({ log, size, root }: LogHead): LogEvent => ({
 /** Returns the head that an event records as lost, or undefined for any other event. */
 export function lostHeadIn(event: { readonly kind: string; readonly note?: unknown }): LogHead | undefined {
   return unlessError(ShapeError, () => {
-    const { log, size, root } = noteShape(event.note, 'note');
+    const { log, size, root } = validated(noteShape, event.note, 'note');
     return { log, size, root };
   });
 }

@@ -1,18 +1,18 @@
-import { integer, recordWith, type Shaped, text } from '@concordat/guards';
+import { canonicalInteger, type Checked, record, string } from '@concordat/protocol/checks';
 import type { LogEntry } from './entry';
 import { type EntrySummary, summaryOf } from './entry-summary';
 import { type FinishedTicket, finishedTicketIn, type LoggedTicket, runningTicketIn } from './finished-ticket';
 import { ticketNoteIn } from './ticket-note';
 
-const term = text(512);
+const term = string(512);
 
 /** Validates a TicketQuery. */
-export const queryShape = recordWith(
+export const queryShape = record(
   {},
   {
     /** The period in milliseconds since 1970. It includes `since`, and excludes `until`. */
-    since: integer(0),
-    until: integer(0),
+    since: canonicalInteger(0),
+    until: canonicalInteger(0),
     kind: term,
     key: term,
     /** A client id, `party/name` or name that has voted, or its label in the policy. */
@@ -22,7 +22,7 @@ export const queryShape = recordWith(
   },
 );
 /** Selects the finished tickets that match all of the given fields. */
-export type TicketQuery = Shaped<typeof queryShape>;
+export type TicketQuery = Checked<typeof queryShape>;
 
 /** Returns false if an entry's summary already shows that the query does not select it. */
 export function mayBeSelected({ topic, time }: EntrySummary, query: TicketQuery): boolean {

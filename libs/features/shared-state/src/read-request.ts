@@ -6,7 +6,8 @@ import {
   STATE_REQUEST_BYTES_MAX,
   utf8Text,
 } from '@concordat/protocol';
-import { invalidField, type Check } from './checks';
+import type { Check } from '@concordat/protocol/checks';
+import { invalidField } from './checks';
 import { createRequestCheck } from './operations/request-check';
 import type { StateRequest } from './requests';
 import { fail, type Failure } from './results';

@@ -1,5 +1,5 @@
 import { toBase64Url, type Digest, operatorThresholdOf, type EpochTable } from '@concordat/protocol';
-import { base64Url, id, integer, oneOf, record, type Shaped } from './shape';
+import { bytes, canonicalInteger, type Checked, id, oneOf, record } from '@concordat/protocol/checks';
 import { isSignedByItsKey, signedShape, signValue, type KeyVerifier, type KeySigner, type Signed } from './signed';
 
 /**
@@ -14,16 +14,16 @@ const appointmentShape = record({
   format: oneOf([APPOINTMENT_FORMAT]),
   node_id: id,
   role: oneOf(GUARD_ROLES),
-  public_key: base64Url,
+  public_key: bytes,
   /** The expiry time of the appointment, in milliseconds since 1970. */
-  until: integer(0),
+  until: canonicalInteger(0),
 });
 
 /**
  * A statement that a key may act as a guard of a swarm. Members are not obliged to obey a guard; `command.ts` lists
  * what a guard may request.
  */
-export type Appointment = Shaped<typeof appointmentShape>;
+export type Appointment = Checked<typeof appointmentShape>;
 /** An appointment signed by an operator. Anyone who knows the member table can verify it. */
 export type SignedAppointment = Signed<Appointment>;
 /** Validates the shape of a signed appointment. */

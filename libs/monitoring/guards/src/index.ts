@@ -25,24 +25,7 @@ export {
   type NoteKind,
   type SignedNote,
 } from './note';
-export { COUNTERMEASURES, DETAIL_MAX, type Countermeasure, type Response } from './response';
-export {
-  anyObject,
-  clipped,
-  flag,
-  hex,
-  id,
-  integer,
-  listOf,
-  oneOf,
-  record,
-  recordWith,
-  ShapeError,
-  text,
-  variants,
-  type Shape,
-  type Shaped,
-} from './shape';
+export { clipped, COUNTERMEASURES, DETAIL_MAX, type Countermeasure, type Response } from './response';
 export { SenderRateLimit } from './sender-rate-limit';
 export {
   isSignedByItsKey,

@@ -1,5 +1,14 @@
 import { toBase64Url, type Digest, dropOldest, operatorThresholdOf } from '@concordat/protocol';
 import {
+  anyObject,
+  canonicalInteger,
+  type Checked,
+  exactly,
+  record,
+  ShapeError,
+  validated,
+} from '@concordat/protocol/checks';
+import {
   validateAppointment,
   signedAppointment,
   type GuardRole,
@@ -9,7 +18,6 @@ import {
 } from './appointment';
 import { memberCommandShape, operatorCommandShape } from './command';
 import { responseShape } from './response';
-import { anyObject, integer, record, ShapeError, type Shape, type Shaped } from './shape';
 import { isSignedByItsKey, signedShape, signValue, type KeyVerifier, type KeySigner, type Signed } from './signed';
 import { threatShape } from './threat';
 
@@ -26,7 +34,7 @@ const CONTENTS = {
 } as const;
 export type NoteKind = keyof typeof CONTENTS;
 /** The content of a note of the given kind. */
-export type NoteContent<K extends NoteKind> = Shaped<(typeof CONTENTS)[K]>;
+export type NoteContent<K extends NoteKind> = Checked<(typeof CONTENTS)[K]>;
 
 /**
  * The guard roles that may send each kind of note. An operator may send every kind, but only while the operator
@@ -131,7 +139,7 @@ export class NoteReader {
   /** Verifies a note of the given kind at the current time. Never throws on invalid input. */
   read<K extends NoteKind>(kind: K, json: unknown): VerifiedNote<K> | NoteRefusal {
     try {
-      return this.verify(kind, signedNote(kind)(json, ''));
+      return this.verify(kind, parseNote(kind, json));
     } catch (error) {
       if (error instanceof ShapeError) return { refused: error.message };
       throw error;
@@ -188,15 +196,11 @@ function operatorSender(table: GuardAuthority, key: string): Sender | NoteRefusa
   return { sender: key, isOperator: true };
 }
 
-const signedNote =
-  <K extends NoteKind>(kind: K): Shape<SignedNote<K>> =>
-  (json, path) => {
-    const { appointment, ...signed } = anyObject(json, path);
-    const content = CONTENTS[kind] as Shape<NoteContent<K>>;
-    const kindShape: Shape<K> = (value, at) => {
-      if (value !== kind) throw new ShapeError(`${at} must be ${kind}`);
-      return kind;
-    };
-    const note = signedShape(record({ kind: kindShape, at: integer(0), content }))(signed, path) as Signed<Note<K>>;
-    return appointment === undefined ? note : { ...note, appointment: signedAppointment(appointment, 'appointment') };
-  };
+/** Throws a ShapeError if the value is not a signed note of this kind. */
+function parseNote<K extends NoteKind>(kind: K, json: unknown): SignedNote<K> {
+  const { appointment, ...signed } = validated(anyObject, json);
+  const shape = signedShape(record({ kind: exactly(kind), at: canonicalInteger(0), content: CONTENTS[kind] }));
+  const note = validated(shape, signed) as Signed<Note<K>>;
+  if (appointment === undefined) return note;
+  return { ...note, appointment: validated(signedAppointment, appointment, 'appointment') };
+}

@@ -1,4 +1,14 @@
-import { flag, hex, id, integer, listOf, oneOf, recordWith, text, type Shaped } from './shape';
+import {
+  canonicalInteger,
+  type Checked,
+  flag,
+  hexDigest,
+  id,
+  list,
+  oneOf,
+  record,
+  string,
+} from '@concordat/protocol/checks';
 
 /** The actions with which the orchestrator can respond to a threat. */
 export const COUNTERMEASURES = [
@@ -18,19 +28,25 @@ export type Countermeasure = (typeof COUNTERMEASURES)[number];
 export const DETAIL_MAX = 512;
 
 /** Validates the report of a countermeasure. */
-export const responseShape = recordWith(
+export const responseShape = record(
   {
     action: oneOf(COUNTERMEASURES),
-    members: listOf(id, 1_024),
+    members: list(1_024, id),
     /** True if the countermeasure took effect. */
     done: flag,
     /** A human-readable description of the result. */
-    detail: text(DETAIL_MAX),
+    detail: string(DETAIL_MAX),
     /** The time from the threat report, or the operator's command, until the countermeasure took effect. */
-    took_ms: integer(0),
+    took_ms: canonicalInteger(0),
   },
   /** The trigger of the countermeasure: the id of a threat or a proof, an operator's public key, or the approvers' names. */
-  { threat: id, proof: hex, operator: text(1_024) },
+  { threat: id, proof: hexDigest, operator: string(1_024) },
 );
 /** The report of a countermeasure that succeeded or was attempted. */
-export type Response = Shaped<typeof responseShape>;
+export type Response = Checked<typeof responseShape>;
+
+/**
+ * Makes arbitrary text fit into a note: truncates it to `max` UTF-16 code units, and replaces unpaired surrogates,
+ * which cannot be signed.
+ */
+export const clipped = (written: string, max: number): string => written.slice(0, max).toWellFormed();

@@ -8,7 +8,7 @@ import {
   utf8Bytes,
   type Digest,
 } from '@concordat/protocol';
-import { base64Url, record, type Shape } from './shape';
+import { bytes, type Check, record } from '@concordat/protocol/checks';
 
 /** Returns true if the signature over the bytes is valid for the key. */
 export type KeyVerifier = (publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array) => boolean;
@@ -60,5 +60,5 @@ export function isSignedByItsKey(
 }
 
 /** Accepts a signed value whose content matches `shape`. Does not verify the signature. */
-export const signedShape = <T>(shape: Shape<T>): Shape<Signed<T>> =>
-  record({ value: shape, key: base64Url, signature: base64Url });
+export const signedShape = <T>(shape: Check<T>): Check<Signed<T>> =>
+  record({ value: shape, key: bytes, signature: bytes });

@@ -1,4 +1,15 @@
-import { flag, hex, id, integer, listOf, oneOf, ratio, text, variants, type Shaped } from './shape';
+import {
+  canonicalInteger,
+  type Checked,
+  flag,
+  hexDigest,
+  id,
+  list,
+  oneOf,
+  ratio,
+  string,
+  variants,
+} from '@concordat/protocol/checks';
 
 /** The kinds of threats: misbehaviour of members, and problems that affect them. */
 export const THREAT_KINDS = [
@@ -27,12 +38,12 @@ const COMMON = {
   kind: oneOf(THREAT_KINDS),
   level: oneOf(THREAT_LEVELS),
   /** The members that are responsible, as far as known; empty if none can be identified. */
-  members: listOf(id, 1_024),
+  members: list(1_024, id),
   /** Human-readable descriptions of the observations. */
-  reasons: listOf(text(256), 16),
+  reasons: list(16, string(256)),
   /** The times at which the threat was first (`since`) and last (`seen`) observed, in milliseconds since 1970. */
-  since: integer(0),
-  seen: integer(0),
+  since: canonicalInteger(0),
+  seen: canonicalInteger(0),
   /** True in the final report, when the threat has ended. */
   over: flag,
 };
@@ -43,7 +54,7 @@ export const threatShape = variants('certainty', {
    * A threat that is proven by signed messages, which anyone can verify. `proofs` contains the ids of the proofs (Spec
    * §8.1).
    */
-  proven: { ...COMMON, proofs: listOf(hex, 16) },
+  proven: { ...COMMON, proofs: list(16, hexDigest) },
   /**
    * A threat that is only suspected. A suspicion never justifies isolating a member (Spec §8). `score` rates the
    * anomaly from 0 to 1.
@@ -51,7 +62,7 @@ export const threatShape = variants('certainty', {
   suspected: { ...COMMON, score: ratio },
 });
 /** One threat, as a guard reports it. */
-export type Threat = Shaped<typeof threatShape>;
+export type Threat = Checked<typeof threatShape>;
 /** A threat with proofs that anyone can verify. */
 export type ProvenThreat = Extract<Threat, { certainty: 'proven' }>;
 /** A threat that a guard suspects but cannot prove. */

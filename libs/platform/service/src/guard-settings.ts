@@ -3,7 +3,6 @@ import { fileJson, JsonFileError, KeyFileError, nativeHash, readKeyFile, signatu
 import {
   type KeyVerifier,
   type KeySigner,
-  ShapeError,
   signedAppointment,
   type SignedAppointment,
   isSignedByItsKey,
@@ -11,6 +10,7 @@ import {
 } from '@concordat/guards';
 import { type Digest, type Genesis, swarmId, toBase64Url, isId } from '@concordat/protocol';
 import { z } from 'zod';
+import { ShapeError, validated } from '@concordat/protocol/checks';
 import { readGenesis } from './genesis-setting';
 import { COMMON_SETTINGS, type Environment, readSettings, type SettingProblem, SettingsError } from './settings';
 
@@ -101,7 +101,7 @@ function readSigner(path: string, { table }: Genesis, problems: SettingProblem[]
 
 function readAppointment(path: string, problems: SettingProblem[]): SignedAppointment | undefined {
   try {
-    return signedAppointment(fileJson(readFileSync(path)), '');
+    return validated(signedAppointment, fileJson(readFileSync(path)));
   } catch (error) {
     const hint = existsSync(path) ? '' : '. Set it to an empty value if the member table lists this guard';
     problems.push({ key: 'APPOINTMENT_FILE', message: `${whyNoAppointment(error)} (${path})${hint}` });

@@ -1,8 +1,8 @@
 import { type TicketQuery } from '@concordat/audit-log';
 import type { ListedTicket } from '@concordat/client/internal';
 import { CertificateError } from '@concordat/client/verify';
-import { ShapeError } from '@concordat/guards';
 import { DAY_MS } from '@concordat/protocol';
+import { ShapeError } from '@concordat/protocol/checks';
 import { cellText, CliError, EXIT, type ExitCode, usageError } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { dayOrTime } from '../../arguments/time';

@@ -1,7 +1,8 @@
 import { CAPABILITIES_MAX, type Member, MEMBERS_MAX, PROTOCOL_MAX, REASON_LENGTH_MAX } from '../epochs/epoch-table';
 import { fromBase64Url } from '../bytes';
-import { utf8Bytes } from '../utf8';
 import { isId } from '../ids';
+import { bytes, type Check, fieldNames, id, integer, must, ratio } from '../json/checks';
+import { unlessThrown } from '../unless-thrown';
 import { isRefusal } from './refusal';
 import { violation, violationAt, type Violation } from './violation';
 
@@ -100,21 +101,6 @@ export type Operation =
   | UpgradeOperation;
 export type OperationKind = Operation['kind'];
 
-/** Validates one field. Returns undefined if the value is valid. */
-export type Check = (value: unknown) => Violation | undefined;
-
-export const integer =
-  (min: number, max = Number.MAX_SAFE_INTEGER): Check =>
-  (value) =>
-    Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max
-      ? undefined
-      : violation('not_integer', { min, max });
-const text =
-  (wrong: Violation, fits: (text: string) => boolean): Check =>
-  (value) =>
-    typeof value === 'string' && fits(value) ? undefined : wrong;
-export const bytes = text(violation('not_bytes'), (value) => value !== '' && isBase64Url(value));
-export const id = text(violation('not_id'), isId);
 const isTextList = (value: unknown): value is string[] =>
   Array.isArray(value) && value.length <= CAPABILITIES_MAX && value.every((item) => typeof item === 'string');
 
@@ -134,12 +120,11 @@ const FIELDS: Readonly<Record<string, Check>> = {
   capabilities: (value) =>
     isTextList(value) && value.every(isId) ? undefined : violation('not_id_list', { max: CAPABILITIES_MAX }),
   initial_reputation: (value) => (Number.isFinite(value) ? undefined : violation('not_number')),
-  behavior_score: (value) =>
-    typeof value === 'number' && value >= 0 && value <= 1 ? undefined : violation('not_fraction'),
-  reason: text(
-    violation('not_unicode', { max: REASON_LENGTH_MAX }),
-    (value) => value.length <= REASON_LENGTH_MAX && succeeds(() => utf8Bytes(value)),
-  ),
+  behavior_score: ratio,
+  reason: (value) =>
+    must(typeof value === 'string' && value.length <= REASON_LENGTH_MAX && value.isWellFormed(), 'not_unicode', {
+      max: REASON_LENGTH_MAX,
+    }),
 };
 
 const NEW_KEY = ['epoch', 'stable_sequence', 'public_key', 'proof_of_possession'];
@@ -160,17 +145,8 @@ export const OPERATION_KINDS = Object.keys(SHAPES) as readonly OperationKind[];
 
 const isKind = (value: unknown): value is OperationKind => OPERATION_KINDS.includes(value as OperationKind);
 
-function succeeds(read: () => unknown): boolean {
-  try {
-    read();
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /** Returns true if `fromBase64Url` accepts the text. */
-export const isBase64Url = (value: string): boolean => succeeds(() => fromBase64Url(value));
+export const isBase64Url = (value: string): boolean => unlessThrown(() => fromBase64Url(value)) !== undefined;
 
 /** Checks that the value is an object with all `required` fields and no fields other than `required` and `optional`. */
 export function fieldsOf(
@@ -179,17 +155,10 @@ export function fieldsOf(
   required: readonly string[],
   optional: readonly string[] = [],
 ): { readonly fields: Readonly<Record<string, unknown>> } | Violation {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return violationAt(path, violation('not_object'));
-  for (const key of Object.keys(value))
-    if (!required.includes(key) && !optional.includes(key))
-      return violationAt(
-        path,
-        isId(key) ? violation('unknown_property', { name: key }) : violation('malformed_property'),
-      );
-  for (const key of required)
-    if (!Object.hasOwn(value, key)) return violationAt(`${path}.${key}`, violation('missing_property'));
-  return { fields: value as Readonly<Record<string, unknown>> };
+  const problem = fieldNames(required, optional)(value);
+  if (problem === undefined) return { fields: value as Readonly<Record<string, unknown>> };
+  const isMalformed = problem.reason === 'unknown_property' && !isId(String(problem.params['name']));
+  return violationAt(path, isMalformed ? violation('malformed_property') : problem);
 }
 
 /**

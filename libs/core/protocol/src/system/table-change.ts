@@ -1,6 +1,7 @@
 import { GUARD_ROLE_CODES, OPERATORS_MAX, type EpochTable, type TableGuard } from '../epochs/epoch-table';
 import type { NamedKey } from '../epochs/operators';
-import { bytes, fieldsOf, id, integer, OPERATION_KINDS, parseOperation, type Check, type Operation } from './operation';
+import { bytes, type Check, type Checks, id, integer, oneOf } from '../json/checks';
+import { fieldsOf, OPERATION_KINDS, parseOperation, type Operation } from './operation';
 import { isRefusal } from './refusal';
 import { violation, violationAt, type Violation } from './violation';
 
@@ -70,8 +71,6 @@ export interface TableAccess {
 export const isMemberChange = (change: { readonly kind: unknown }): change is MemberChange =>
   OPERATION_KINDS.some((kind) => kind === change.kind);
 
-type Checks = Readonly<Record<string, Check>>;
-
 function shapeRefusal(path: string, value: unknown, required: Checks, optional: Checks = {}): Violation | undefined {
   const read = fieldsOf(path, value, Object.keys(required), Object.keys(optional));
   if (isRefusal(read)) return read;
@@ -89,9 +88,7 @@ const listOf =
       ? undefined
       : violation(reason, { max: OPERATORS_MAX });
 
-const ROLES = Object.keys(GUARD_ROLE_CODES);
-const role: Check = (value) =>
-  ROLES.some((each) => each === value) ? undefined : violation('not_choice', { choices: ROLES });
+const role = oneOf(Object.keys(GUARD_ROLE_CODES));
 
 /** The required and the optional fields of the changes that only operators may make. */
 const SHAPES = new Map<unknown, readonly [Checks, Checks?]>([

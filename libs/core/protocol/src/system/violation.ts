@@ -1,3 +1,4 @@
+import { pathOf, type Problem } from '../json/checks';
 import { fillTemplate, type Params, type ParamsArgument, type Placeholders } from '../message-template';
 import type { Refusal } from './refusal';
 
@@ -82,8 +83,9 @@ export function violation(reason: Reason, params: Params = {}): Violation {
   return { refused: fillTemplate(MESSAGES[reason], params), reason, params };
 }
 
-/** Returns the violation for the field with this path. */
-export function violationAt(field: string, { reason, params: others }: Violation): Violation {
-  const params = { ...others, field };
+/** Returns the violation for a problem of the field with this path. The problem's reason must have a message above. */
+export function violationAt(path: string, problem: Problem): Violation {
+  const reason = problem.reason as Reason;
+  const params = { ...problem.params, field: path + pathOf(problem) };
   return { refused: fillTemplate(MESSAGES[reason], params), reason, params };
 }

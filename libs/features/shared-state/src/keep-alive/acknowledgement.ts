@@ -6,9 +6,9 @@ import {
   type Digest,
   type MemberIndex,
 } from '@concordat/protocol';
+import { hexDigest, list } from '@concordat/protocol/checks';
 import { attesterOf, type Attestation } from '../attestation';
 import type { Basis } from '../callers';
-import { hexDigest, list } from '../checks';
 import { keepAliveDigest, ROUND_BOUNDS, type KeepAlive } from './keep-alive';
 
 /**

@@ -1,19 +1,6 @@
+import { type Check, flag, hexDigest, integer, list } from '@concordat/protocol/checks';
 import { APP_BOUNDS, APP_NAME, FUNCTION_NAME, RESTORE_PAGE } from '../applications/types';
-import {
-  clientIdText,
-  count,
-  flag,
-  hexDigest,
-  integer,
-  isJson,
-  key,
-  list,
-  matching,
-  must,
-  text,
-  type Check,
-  type Shape,
-} from '../checks';
+import { clientIdText, count, isJson, key, matching, must, text, type Shape } from '../checks';
 import type { OperationTable } from './entry';
 
 const app = matching(APP_NAME, 'not_app_name');

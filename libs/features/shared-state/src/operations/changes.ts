@@ -1,6 +1,7 @@
 import { isRecord, tableChangeRefusal, utf8Length } from '@concordat/protocol';
+import { type Check, hexDigest, object } from '@concordat/protocol/checks';
 import { CHANGE_BOUNDS } from '../changes/types';
-import { base64Url, count, hexDigest, must, object, type Check, type Shape } from '../checks';
+import { base64Url, count, must, type Shape } from '../checks';
 import type { OperationTable } from './entry';
 
 const OVERRIDE_DEPTH_MAX = 4;

@@ -1,4 +1,5 @@
-import { base64Url, clientIdText, count, flag, list, matching, must, object, oneOf, text, type Check } from '../checks';
+import { type Check, flag, list, object } from '@concordat/protocol/checks';
+import { base64Url, clientIdText, count, matching, must, oneOfWords, text } from '../checks';
 import { CLIENT_BOUNDS, CLIENT_ROLES, POOL, QUOTA_NAMES, SHARE_NAMES } from '../clients/types';
 import { isPasskeyOrigin } from '../passkeys/identity';
 import { PASSKEY_ALGORITHMS } from '../passkeys/types';
@@ -9,7 +10,7 @@ const name = matching(/^[a-z][a-z0-9-]{0,39}$/, 'not_client_name');
 const idOrName = matching(/^([\w-]{43}|[\w-]{1,63}\/[a-z0-9-]{1,40})$/, 'not_client');
 const quota = object({}, Object.fromEntries(QUOTA_NAMES.map((resource) => [resource, count])));
 const origin: Check = (value) => must(typeof value === 'string' && isPasskeyOrigin(value), 'not_passkey_origin');
-const passkey = object({ origin, algorithm: oneOf(PASSKEY_ALGORITHMS) });
+const passkey = object({ origin, algorithm: oneOfWords(PASSKEY_ALGORITHMS) });
 const countOrNull: Check = (value) => (value === null ? undefined : count(value));
 
 const BY_PARTY = { since: 4, permission: 'party', affects: 'all', repeat: 'idempotent' } as const;
@@ -30,7 +31,7 @@ export const CLIENT_OPERATIONS = {
   admit_client: {
     ...BY_PARTY,
     shape: [
-      { party, name, key: base64Url, role: oneOf(CLIENT_ROLES) },
+      { party, name, key: base64Url, role: oneOfWords(CLIENT_ROLES) },
       { proof: base64Url, quota, expires_at: count, if_revision: count, passkey, invited_at: count },
     ],
     added: { 5: { person: name } },

@@ -1,5 +1,6 @@
+import type { Check, Checks } from '@concordat/protocol/checks';
 import type { OperationInChange } from '../changes/types';
-import type { Check, Checks, Shape } from '../checks';
+import type { Shape } from '../checks';
 import type { OperationName } from '../requests';
 
 /**

@@ -1,5 +1,6 @@
 import { isRecord } from '@concordat/protocol';
-import { count, flag, integer, key, list, must, object, oneOf, operation, prefix, text, type Check } from '../checks';
+import { type Check, flag, integer, list, object } from '@concordat/protocol/checks';
+import { count, key, must, oneOfWords, operation, prefix, text } from '../checks';
 import { BOUNDS } from '../limits';
 import { RELATIONS } from '../requests';
 import type { OperationTable } from './entry';
@@ -11,7 +12,7 @@ const COMPARED = { value, revision: count, created: count, version: count, lease
 const ofKey = object(
   { key },
   {
-    is: oneOf(RELATIONS),
+    is: oneOfWords(RELATIONS),
     ...COMPARED,
   },
 );

@@ -1,4 +1,5 @@
-import { flag, integer, key, list, matching, text } from '../checks';
+import { flag, integer, list } from '@concordat/protocol/checks';
+import { key, matching, text } from '../checks';
 import { BOUNDS } from '../limits';
 import type { OperationTable } from './entry';
 

@@ -1,4 +1,5 @@
-import { clientIdText, count, integer, list, must, pair, prefix } from '../checks';
+import { integer, list } from '@concordat/protocol/checks';
+import { clientIdText, count, must, pair, prefix } from '../checks';
 import { BOUNDS, LIMIT_NAMES } from '../limits';
 import type { OperationTable } from './entry';
 import { callId } from './leases';

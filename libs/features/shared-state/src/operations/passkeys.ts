@@ -1,4 +1,5 @@
-import { clientIdText, count, matching, object } from '../checks';
+import { object } from '@concordat/protocol/checks';
+import { clientIdText, count, matching } from '../checks';
 import type { OperationTable } from './entry';
 import { TICKET_OPERATIONS } from './tickets';
 

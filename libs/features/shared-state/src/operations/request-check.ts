@@ -1,4 +1,5 @@
-import { base64Url, object, operation, type Check, type Shape } from '../checks';
+import { type Check, object } from '@concordat/protocol/checks';
+import { base64Url, operation, type Shape } from '../checks';
 import type { OperationName } from '../requests';
 import { operationEntry, operationNames } from './table';
 

@@ -1,23 +1,7 @@
 import { VOTER_NAME_LENGTH_MAX, VOTER_TAGS, VOTER_WEIGHT_MAX } from '@concordat/ballots';
+import { type Check, type Checks, flag, hexDigest as digest, integer, list, object } from '@concordat/protocol/checks';
 import { bytesOf } from '../callers';
-import {
-  clientIdText,
-  count,
-  flag,
-  hexDigest as digest,
-  integer,
-  key,
-  list,
-  matching,
-  must,
-  object,
-  oneOf,
-  pair,
-  prefix,
-  text,
-  type Check,
-  type Checks,
-} from '../checks';
+import { clientIdText, count, key, matching, must, oneOfWords, pair, prefix, text } from '../checks';
 import { areCanonical } from '../tickets/canonical-form';
 import { TICKET_BOUNDS as BOUNDS } from '../tickets/bounds';
 import { ENDS, HALT_SCOPES, RULES, TICKET_STATES } from '../tickets/types';
@@ -48,14 +32,14 @@ const approverKeys: Check = (input) =>
 const approverFields = { name: label, weight: integer(1, VOTER_WEIGHT_MAX), tags };
 const approver = object({ id: clientIdText }, approverFields);
 const approverWithKeys = object({ id: clientIdText }, { ...approverFields, keys: approverKeys });
-const cap = object({ tag: oneOf(VOTER_TAGS), percent: integer(1, 99) });
+const cap = object({ tag: oneOfWords(VOTER_TAGS), percent: integer(1, 99) });
 const rule: Check = (input) =>
   must(
-    oneOf(RULES)(input) === undefined || integer(0, BOUNDS.approvers * VOTER_WEIGHT_MAX)(input) === undefined,
+    oneOfWords(RULES)(input) === undefined || integer(0, BOUNDS.approvers * VOTER_WEIGHT_MAX)(input) === undefined,
     'not_rule',
     { words: RULES },
   );
-const scope = oneOf(HALT_SCOPES);
+const scope = oneOfWords(HALT_SCOPES);
 
 const pointerSyntax = matching(/^\/(?:[^~\p{Cc}]|~[01])*$/u, 'not_pointer');
 const costTerms: Checks = {
@@ -132,7 +116,7 @@ export const TICKET_OPERATIONS = {
   finish: {
     since: 2,
     shape: [
-      { ticket, outcome: oneOf([...ENDS, 'unsure']) },
+      { ticket, outcome: oneOfWords([...ENDS, 'unsure']) },
       { cost, result: digest, reason },
     ],
     added: { 5: { early: flag } },
@@ -282,7 +266,7 @@ export const TICKET_OPERATIONS = {
     shape: [
       {},
       {
-        state: oneOf([...TICKET_STATES, 'open']),
+        state: oneOfWords([...TICKET_STATES, 'open']),
         kind: name,
         party: clientIdText,
         before: ticket,

@@ -1,5 +1,6 @@
 import { Reader, Writer } from '@concordat/protocol';
-import { clientIdText, inside, invalidField } from '../checks';
+import { inside } from '@concordat/protocol/checks';
+import { clientIdText, invalidField } from '../checks';
 import { storageKeyOf } from '../layout';
 import { fail, full, type Failure } from '../results';
 import { TICKET_BOUNDS } from './bounds';

@@ -18,6 +18,7 @@ import {
   type SignatureScheme,
   type TableGuard,
 } from '@concordat/protocol';
+import { validated } from '@concordat/protocol/checks';
 import { makeKey, readMemberKey, replaceFile } from '@concordat/tooling';
 
 /** The duration of a guard's signed appointment, which equals that of a TLS certificate. */
@@ -109,7 +110,7 @@ function isValidUntil(
   untilMs: number,
 ): boolean {
   try {
-    const appointment = signedAppointment(JSON.parse(readFileSync(file, 'utf8')), '');
+    const appointment = validated(signedAppointment, JSON.parse(readFileSync(file, 'utf8')));
     const { role, node_id: nodeId, public_key: key } = appointment.value;
     if (role !== of.role || nodeId !== of.nodeId || !equalBytes(fromBase64Url(key), of.publicKey)) return false;
     const { table } = of.genesis;

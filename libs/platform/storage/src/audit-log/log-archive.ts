@@ -21,6 +21,7 @@ import {
   utf8Text,
   type Hash,
 } from '@concordat/protocol';
+import { validated } from '@concordat/protocol/checks';
 import { StorageCorruption, StorageFailure } from '../errors';
 import { FailureLatch } from '../failure-latch';
 import { isLevelDamage, openIntactLevel, openOrRecreateLevel, type Level, writeDurably } from '../level';
@@ -42,8 +43,9 @@ type Sort = 'item' | 'kept' | 'receipt';
 const bookmarkKey = (name?: string): Uint8Array => asciiBytes(name === undefined ? 'bookmark' : `bookmark/${name}`);
 const keyOf = (sort: Sort, index: number): Uint8Array => asciiBytes(`${sort}/${String(index).padStart(16, '0')}`);
 const rangeOf = (sort: Sort) => ({ gte: keyOf(sort, 0), lt: asciiBytes(`${sort}0`) });
-const decodeKept = (bytes: Uint8Array): KeptEntry => keptShape(JSON.parse(utf8Text(bytes)), '');
-const decodeReceipt = (bytes: Uint8Array): Signed<PruningReceipt> => signedReceipt(JSON.parse(utf8Text(bytes)), '');
+const decodeKept = (bytes: Uint8Array): KeptEntry => validated(keptShape, JSON.parse(utf8Text(bytes)));
+const decodeReceipt = (bytes: Uint8Array): Signed<PruningReceipt> =>
+  validated(signedReceipt, JSON.parse(utf8Text(bytes)));
 const encode = (value: object): Uint8Array => utf8Bytes(JSON.stringify(value));
 
 /** Returns the entry in a stored value, unless the value is malformed or no receipt proves the entry. */

@@ -1,4 +1,13 @@
 import { fromBase64Url, fromHex, type Digest } from '@concordat/protocol';
+import {
+  anyString,
+  canonicalInteger,
+  type Check,
+  fieldNames,
+  hexDigest,
+  list,
+  problemMessage,
+} from '@concordat/protocol/checks';
 
 /** An input that a verifier needs in addition to the genesis: the epoch chain, or the certificate of the swarm key. */
 export type MissingPart = 'epochs' | 'swarm_key';
@@ -27,6 +36,12 @@ export function mustDecode<T>(field: string, expected: new (...args: never[]) =>
   }
 }
 
+function checked<T>(check: Check<T>, value: unknown, path: string): T {
+  const problem = check(value);
+  if (problem !== undefined) throw new CertificateError(problemMessage(problem, path, 'the input'));
+  return value as T;
+}
+
 function bytesOf(text: string, name: string, length?: number): Uint8Array {
   const bytes = mustDecode(name, RangeError, () => fromBase64Url(text));
   if (length === undefined || bytes.length === length) return bytes;
@@ -47,14 +62,7 @@ export class Fields {
     required: readonly string[],
     optional: readonly string[] = [],
   ) {
-    if (typeof value !== 'object' || value === null || Array.isArray(value))
-      throw new CertificateError(`${path === '' ? 'the input' : path} must be an object`);
-    const keys = Object.keys(value);
-    for (const key of keys)
-      if (!required.includes(key) && !optional.includes(key))
-        throw new CertificateError(`${this.name(key.slice(0, 80))} is not a known field`);
-    for (const key of required) if (!keys.includes(key)) throw new CertificateError(`${this.name(key)} is missing`);
-    this.values = value as Readonly<Record<string, unknown>>;
+    this.values = checked(fieldNames(required, optional), value, path);
   }
 
   has(key: string): boolean {
@@ -66,23 +74,15 @@ export class Fields {
   }
 
   text(key: string): string {
-    const value = this.values[key];
-    if (typeof value !== 'string') throw new CertificateError(`${this.name(key)} must be text`);
-    return value;
+    return this.read(key, anyString);
   }
 
   count(key: string, min = 0): number {
-    const value = this.values[key];
-    if (typeof value !== 'number' || !Number.isSafeInteger(value) || Object.is(value, -0) || value < min)
-      throw new CertificateError(`${this.name(key)} must be an integer of at least ${String(min)}`);
-    return value;
+    return this.read(key, canonicalInteger(min));
   }
 
   digest(key: string): Digest {
-    const value = this.text(key);
-    if (!/^[0-9a-f]{64}$/.test(value))
-      throw new CertificateError(`${this.name(key)} must be 64 lower-case hex characters`);
-    return value as Digest;
+    return this.read(key, hexDigest) as Digest;
   }
 
   /** Reads a base64url field. If `length` is given, it must have exactly that many bytes. */
@@ -99,20 +99,14 @@ export class Fields {
   }
 
   list(key: string, max: number): readonly unknown[] {
-    const value = this.values[key];
-    if (!Array.isArray(value)) throw new CertificateError(`${this.name(key)} must be a list`);
-    if (value.length > max)
-      throw new CertificateError(
-        `${this.name(key)} has ${String(value.length)} items, but the limit is ${String(max)}`,
-      );
-    return value;
+    return this.read(
+      key,
+      list(max, () => undefined),
+    );
   }
 
   texts(key: string, max: number): string[] {
-    return this.list(key, max).map((item, index) => {
-      if (typeof item !== 'string') throw new CertificateError(`${this.name(key)}[${String(index)}] must be text`);
-      return item;
-    });
+    return [...this.read(key, list(max, anyString))];
   }
 
   /** Reads a list of base64url strings. If `length` is given, each must have exactly that many bytes. */
@@ -121,11 +115,11 @@ export class Fields {
   }
 
   hashes(key: string, max: number): Uint8Array[] {
-    return this.list(key, max).map((item, index) => {
-      if (typeof item !== 'string' || !/^[0-9a-f]{64}$/.test(item))
-        throw new CertificateError(`${this.name(key)}[${String(index)}] must be 64 lower-case hex characters`);
-      return fromHex(item);
-    });
+    return this.read(key, list(max, hexDigest)).map(fromHex);
+  }
+
+  private read<T>(key: string, check: Check<T>): T {
+    return checked(check, this.values[key], this.name(key));
   }
 
   private name(key: string): string {

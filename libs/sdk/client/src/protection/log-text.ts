@@ -1,16 +1,17 @@
 import { type KeptEntry, keptShape, signedDamage, signedHead, signedReceipt } from '@concordat/audit-log';
+import { signedAppointment } from '@concordat/guards';
+import { canonicalJson, endOfValue, skipSpace } from '@concordat/protocol';
 import {
   anyObject,
-  hex,
-  integer,
-  listOf,
+  canonicalInteger,
+  type Checked,
+  hexDigest,
+  list,
   oneOf,
-  recordWith,
-  type Shaped,
+  record,
   ShapeError,
-  signedAppointment,
-} from '@concordat/guards';
-import { canonicalJson, endOfValue, skipSpace } from '@concordat/protocol';
+  validated,
+} from '@concordat/protocol/checks';
 import { parseExactly } from '../json/exact-json';
 import { CertificateError } from '../json/json-fields';
 import { checkSurplus } from '../options/check-options';
@@ -23,10 +24,10 @@ export const LOG_FORMAT = 'concordat.log.v1';
 export const RECEIPTS_MAX = 100_000;
 /** The epoch chain up to a member table that appoints the logger, if the genesis does not. */
 export const chainField = { epochs: anyObject };
-const headerShape = recordWith(
+const headerShape = record(
   {
     format: oneOf([LOG_FORMAT]),
-    swarm_id: hex,
+    swarm_id: hexDigest,
     /** The signed log head that covers all entries in the file. */
     head: signedHead,
     appointment: signedAppointment,
@@ -34,12 +35,12 @@ const headerShape = recordWith(
      * The logger's signed statements about entries that it has pruned, oldest first. The last statement determines the
      * log's first remaining entry.
      */
-    receipts: listOf(signedReceipt, RECEIPTS_MAX),
+    receipts: list(RECEIPTS_MAX, signedReceipt),
   },
   {
     ...chainField,
     /** The number of archived entries, which follow the header. Absent if there are none. */
-    archived: integer(1),
+    archived: canonicalInteger(1),
     /** The ranges of entries that the logger could no longer read. Absent if there are none. */
     damage: signedDamage,
   },
@@ -47,7 +48,7 @@ const headerShape = recordWith(
 
 /** An exported audit log: its signed header, and the JSON text of each entry. */
 export interface LogFile {
-  readonly header: Shaped<typeof headerShape>;
+  readonly header: Checked<typeof headerShape>;
   /** A damaged entry has a placeholder, which is valid only inside the ranges of the header's `damage`. */
   readonly entries: readonly string[];
   /** The tickets, changes, evidence and reports from the pruned part of the log, each with its inclusion proof. */
@@ -69,9 +70,9 @@ export const archivedLine = ({ entry, size, root, path }: KeptEntry): string =>
 
 function archivedIn(line: string, at: number): KeptEntry {
   const name = `archive[${String(at)}]`;
-  const { inclusion, ...entry } = anyObject(JSON.parse(line), name);
-  const proof = anyObject(inclusion, `${name}.inclusion`);
-  return keptShape({ ...proof, index: entry['index'], entry: canonicalJson(entry) }, name);
+  const { inclusion, ...entry } = validated(anyObject, JSON.parse(line), name);
+  const proof = validated(anyObject, inclusion, `${name}.inclusion`);
+  return validated(keptShape, { ...proof, index: entry['index'], entry: canonicalJson(entry) }, name);
 }
 
 /**
@@ -91,7 +92,7 @@ export const readLogText = (text: string, ...surplus: []): LogFile | DecisionRef
 };
 
 /** Parses the first JSON text of an export. Throws a CertificateError or a ShapeError. */
-export const logHeaderIn = (text: string): LogHeader => headerShape(parseExactly(text), '');
+export const logHeaderIn = (text: string): LogHeader => validated(headerShape, parseExactly(text));
 
 /** Parses the JSON text at position `at` after the header. Throws a CertificateError or a ShapeError. */
 export function logItemIn(text: string, at: number, { archived = 0 }: LogHeader): LogItem {

@@ -1,6 +1,7 @@
 import { type KnownHeads, type LogEntry, readEntry, signedHead } from '@concordat/audit-log';
-import { anyObject, hex, listOf, oneOf, recordWith, ShapeError, signedAppointment } from '@concordat/guards';
+import { signedAppointment } from '@concordat/guards';
 import { canonicalJson, fromHex, type Genesis, utf8Bytes, verifyMerklePath } from '@concordat/protocol';
+import { anyObject, hexDigest, list, oneOf, record, ShapeError, validated } from '@concordat/protocol/checks';
 import { type AcrossEpochs } from '../epochs/epoch-chain';
 import { checkOptions } from '../options/check-options';
 import { must, verdictOf, type DecisionRefusal } from '../verdict';
@@ -12,11 +13,11 @@ import { checkHead } from './verify-head';
 /** The `format` field of the proof that an entry is in an audit log. */
 export const ENTRY_PROOF_FORMAT = 'concordat.log-entry.v1';
 
-const proofShape = recordWith(
+const proofShape = record(
   {
     format: oneOf([ENTRY_PROOF_FORMAT]),
     entry: anyObject,
-    path: listOf(hex, 64),
+    path: list(64, hexDigest),
     head: signedHead,
     appointment: signedAppointment,
   },
@@ -82,7 +83,7 @@ export const verifyEntry = (
   checkOptions('verifyEntry', across, surplus);
   checkHeads(heads);
   return shaped(() => {
-    const parsed = proofShape(proof, '');
+    const parsed = validated(proofShape, proof);
     const { entry, path, head } = parsed;
     checkHead(parsed, genesis, primitives, across);
     const { log, size, root } = head.value;

@@ -9,17 +9,9 @@ import {
   signedTicketPage,
   type TicketQuery,
 } from '@concordat/audit-log';
-import {
-  anyObject,
-  hex,
-  isSignedByItsKey,
-  listOf,
-  oneOf,
-  record,
-  type Signed,
-  signedAppointment,
-} from '@concordat/guards';
+import { isSignedByItsKey, type Signed, signedAppointment } from '@concordat/guards';
 import { canonicalJson, type Digest, type Genesis, swarmId } from '@concordat/protocol';
+import { anyObject, hexDigest, list, oneOf, record, validated } from '@concordat/protocol/checks';
 import { type AcrossEpochs, provenEpochs } from '../epochs/epoch-chain';
 import { must } from '../verdict';
 import type { VerifierPrimitives } from '../verifier';
@@ -35,7 +27,7 @@ const headerShape = record({
   appointment: signedAppointment,
   epochs: anyObject,
 });
-const provenShape = record({ entry: anyObject, path: listOf(hex, 64) });
+const provenShape = record({ entry: anyObject, path: list(64, hexDigest) });
 
 /**
  * Verifies a list of tickets offline, one JSON value at a time (Spec §12.8). The constructor and the methods throw a
@@ -60,7 +52,7 @@ export class TicketListCheck {
     private readonly primitives: VerifierPrimitives,
     across: AcrossEpochs = {},
   ) {
-    const { head, appointment, epochs: chain } = headerShape(header, '');
+    const { head, appointment, epochs: chain } = validated(headerShape, header);
     this.head = head;
     this.swarm = swarmId(primitives.hash, genesis);
     const epochs = provenEpochs(genesis, primitives, { chain, ...across });
@@ -86,7 +78,7 @@ export class TicketListCheck {
   }
 
   private addPage(value: unknown): void {
-    const page = signedTicketPage(value, 'page');
+    const page = validated(signedTicketPage, value, 'page');
     const { root, query, from, next, indexes, ...caveats } = page.value;
     const name = `the page from entry ${this.next}`;
     must(page.key === this.head.key, `${name} is signed by another key`);
@@ -106,7 +98,7 @@ export class TicketListCheck {
 
   private provenEntry(index: number, value: unknown): LogEntry {
     const name = `entry ${index}`;
-    const { entry: fields, path } = provenShape(value, name);
+    const { entry: fields, path } = validated(provenShape, value, name);
     const entry = canonicalJson(fields);
     must(index > this.lastIndex, `${name} is repeated or out of order`);
     this.lastIndex = index;
