@@ -1,15 +1,12 @@
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { connect, type SwarmClient } from '@concordat/client';
+import { connect } from '@concordat/client';
 import { verifyDecision } from '@concordat/client/verify';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
-import { until } from '@concordat/until';
 import { type Agent, PartySwarm } from './restricted/party-swarm';
-import { concordat } from './testing/command-line';
-import { ROOT, Swarm } from './testing/swarm';
+import { ROOT } from './testing/swarm';
 
 const VALUES = 1_000;
 const VALUES_PER_PROCESS = 250;
@@ -78,70 +75,6 @@ describe('replicas with the context of one admitted client, in a closed swarm', 
       await expect(replica.decide('after', { timeoutMs: 5_000 })).rejects.toThrow(/admission has ended|rejected/);
     } finally {
       await replica.close();
-    }
-  });
-});
-
-describe('replicas that share a key in a swarm of protocol 5', () => {
-  const PYTHON_REPLICA = `
-import json, sys
-from concordat_client import Key, Swarm, SwarmError
-swarm = Swarm(*sys.argv[2:], genesis=json.load(open(sys.argv[1])), key=Key(bytes([7] * 32)))
-for line in sys.stdin:
-    try:
-        print(swarm.decide(1)["status"], flush=True)
-    except SwarmError as refused:
-        print(refused.code, flush=True)
-`;
-  let swarm: Swarm;
-  const clients: SwarmClient[] = [];
-
-  beforeAll(async () => (swarm = await Swarm.start({ protocol: 5 })));
-  afterAll(async () => {
-    await Promise.all(clients.map((client) => client.close()));
-    await swarm.stop();
-  });
-
-  it('get NONCE_USED with advice, and decide after an upgrade without being restarted', async () => {
-    const servers = swarm.members.map(({ url }) => url);
-    const genesisFile = join(swarm.folder, 'genesis.json');
-    const replica = async (): Promise<SwarmClient> => {
-      const privateKey = new Uint8Array(32).fill(7);
-      const client = await connect({ servers, genesis: genesisToJson(swarm.genesis), privateKey });
-      clients.push(client);
-      return client;
-    };
-    const python = spawn('python3', ['-c', PYTHON_REPLICA, genesisFile, ...servers], {
-      env: { ...process.env, PYTHONPATH },
-      stdio: ['pipe', 'pipe', 'inherit'],
-    });
-    const lines = createInterface({ input: python.stdout })[Symbol.asyncIterator]();
-    const decideInPython = async (): Promise<unknown> => {
-      python.stdin.write('\n');
-      return (await lines.next()).value;
-    };
-    try {
-      expect(await decideInPython()).toBe('decided');
-      const older = await replica();
-      await older.decide('older');
-      await (await replica()).decide('newer');
-      await expect(older.decide('rejected')).rejects.toMatchObject({
-        code: 'NONCE_USED',
-        message: expect.stringContaining('another process signs with the same key') as string,
-      });
-      expect(await decideInPython()).toBe('NONCE_USED');
-
-      for (const server of servers)
-        expect(await concordat('member', 'upgrade', '--server', server, '--genesis', genesisFile)).toMatchObject({
-          exitCode: 0,
-        });
-      await until('the older client decides', () => older.decide('upgraded'));
-      await until('the Python client decides', async () => (await decideInPython()) === 'decided');
-      // A new process has only the genesis of protocol 5, and must not sign with the shared key either.
-      const { proposalId } = await (await replica()).decide('new');
-      expect((await (await replica()).decide('newest')).proposalId.slice(0, 43)).not.toBe(proposalId.slice(0, 43));
-    } finally {
-      python.stdin.end();
     }
   });
 });

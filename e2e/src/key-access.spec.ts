@@ -199,9 +199,9 @@ describe('a client that proves its key', () => {
   });
 });
 
-describe('a token in a swarm of protocol 3', () => {
+describe('a token', () => {
   beforeAll(async () => {
-    swarm = await Swarm.start({ protocol: 3 });
+    swarm = await Swarm.start();
   });
   afterAll(() => swarm.stop());
 
@@ -222,7 +222,7 @@ describe('a token in a swarm of protocol 3', () => {
     await guard.end('SIGTERM');
   });
 
-  it("works across its member's restart although the other members refuse the key, until it is removed", async () => {
+  it("works across its member's restart, until it is removed", async () => {
     await secure();
     await setTokens('agent');
     const agent = await clientOf({ servers: members[1]?.url ?? '', token: 'agent' });

@@ -20,8 +20,8 @@ print(pay(int(ticket), "invoice-17")["result"])
 `;
 
 describe.each([
-  { engine: 'pbft', protocol: 2 },
-  { engine: 'hotstuff', protocol: 3 },
+  { engine: 'pbft', protocol: 6 },
+  { engine: 'hotstuff', protocol: 7 },
 ] as const)('disaster recovery of a $engine swarm (protocol version $protocol)', (form) => {
   const { privateKey } = signatureSuite('ed25519').generate();
   const payments: string[] = [];

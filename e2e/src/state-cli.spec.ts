@@ -249,16 +249,3 @@ it('`concordat lock --quiet` still prints an error when the swarm has no quorum'
   const quiet = lock(0, ['a', '--quiet', '--wait', '0', '--timeout', '500ms'], 'echo ran');
   expect(await quiet.finish()).toMatchObject({ exitCode: 3, out: '', err: containing('concordat: ') });
 });
-
-describe('a swarm on protocol version 1, which has no keys or locks', () => {
-  it('makes `lock` and `state` fail with a protocol error, without running the wrapped command', async () => {
-    await swarm.stop();
-    swarm = await Swarm.start({ protocol: 1, nodes: 1 });
-    const refused = { exitCode: 2, out: '', err: containing('protocol') };
-    expect(await Promise.all([lock(0, ['a'], 'echo ran').finish(), state('get', 'a'), state('locks')])).toMatchObject([
-      refused,
-      refused,
-      refused,
-    ]);
-  });
-});

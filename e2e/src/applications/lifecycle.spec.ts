@@ -153,11 +153,9 @@ describe.each(['pbft', 'hotstuff'] as const)('the task board in a %s swarm', (en
     expect(await run('verify', at('backup'))).toEqual(saved);
   });
 
-  it('keeps its data, code and rules in a successor, which must have protocol 4', async () => {
+  it('keeps its data, code and rules in a successor', async () => {
     await Promise.all(swarm.members.map((member) => member.end('SIGKILL')));
     const options = ['--from-snapshot', at('backup'), '--no-guards', '--engine', engine, '--nats', swarm.nats.url];
-    const older = LocalUp.start(...options, '--protocol-version', '3').then((up) => up.stop());
-    await expect(older).rejects.toThrow('it has applications, so the successor needs protocol 4, not 3');
     successor = await LocalUp.start(...options);
     await connectAgents(successor.folder, successor.urlOf('node-0'));
     await expectDataAndRules();

@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 import { startNatsServer } from '@concordat/nats';
 import { subjectsOf } from '@concordat/protocol';
 import { connect } from 'nats';
+import { RELEASES, rootOf } from '../../../e2e/released/builds';
 import { Link } from '../../../e2e/src/testing/link';
 import { metric } from '../../../e2e/src/testing/metrics';
 import { natsServerBinary, Swarm, type SwarmOptions } from '../../../e2e/src/testing/swarm';
@@ -70,16 +71,16 @@ async function startSwarm({ lateMs, isDead }: (typeof CASES)[number], options: S
 }
 
 /**
- * Compares the decision latency of the current protocol with that of protocol 1. The protocol 1 swarm runs this build,
+ * Compares the decision latency of the current protocol with that of protocol 1. The protocol 1 swarm runs release 0.1.0,
  * or the build in the directory `checkout`. Requests are sent over NATS one at a time, rotating among the members that
  * are neither delayed nor killed. `only` selects one case by name.
  */
 export async function main(checkout?: string, only?: string): Promise<void> {
-  const program =
-    checkout === undefined ? {} : { program: join(resolve(checkout), 'dist/apps/consensus-node/main.cjs') };
+  const [root = ''] = checkout === undefined ? RELEASES.slice(0, 1).map(rootOf) : [resolve(checkout)];
+  const program = join(root, 'dist/apps/consensus-node/main.cjs');
   const rows = [];
   for (const each of CASES.filter(({ name }) => name === (only ?? name))) {
-    const [before, now] = [await startSwarm(each, { protocol: 1, ...program }), await startSwarm(each, {})];
+    const [before, now] = [await startSwarm(each, { protocol: 1, program }), await startSwarm(each, {})];
     const rounds: (readonly [Round, Round])[] = [];
     try {
       for (const swarm of [before, now]) await swarm.measure(WARM_UP_DECISIONS);

@@ -116,7 +116,7 @@ export const APPLICATION_REPAIRS = [
     name: 'app-successor-forgets-restore',
     section: '19.9',
     rule: 'A successor inherits an unfinished restore.',
-    patches: [patch('shared-state/successor-state', ', SPACES.applicationRestore', '')],
+    patches: [patch('shared-state/successor-state', 'SPACES.applicationRestore,', '')],
     killers: [test('shared-state/applications/app-restore')],
   },
   {

@@ -185,22 +185,6 @@ export const CONTEXTS = [
     killers: [test(RECOVERY, "rejects the public file of a party that only has the name of the successor's member")],
   },
   {
-    name: 'successor-ignores-applications',
-    section: '7.13',
-    rule: 'A state with applications needs a successor with protocol 4.',
-    patches: [patch('recovery/successor', '!hasAppData(pages)', 'true')],
-    killers: [test('recovery/snapshot', 'cannot start a successor whose protocol would ignore a part of it')],
-  },
-  {
-    name: 'successor-drops-client-rules',
-    section: '7.13',
-    rule: 'A state with admitted clients or their rules needs a successor with protocol 4.',
-    patches: [patch('recovery/successor', '!hasClientData(pages)', 'true')],
-    killers: [
-      test(RECOVERY, 'a successor below protocol 4 cannot start from a snapshot that has rules for admitted clients'),
-    ],
-  },
-  {
     name: 'client-unverified-by-default',
     section: '20',
     rule: 'A client without a genesis connects only if its caller passes `unverified`.',

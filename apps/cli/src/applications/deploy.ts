@@ -1,4 +1,4 @@
-import { DEPLOY_REQUEST_BYTES_MAX, STATE_REQUEST_BYTES_MAX, supports } from '@concordat/protocol';
+import { DEPLOY_REQUEST_BYTES_MAX } from '@concordat/protocol';
 import { APP_BOUNDS, type AppClients, defaultSandbox, type SandboxVersion } from '@concordat/shared-state';
 import { CliError, EXIT, type ExitCode, readGenesisFile, renderFields, usageError } from '@concordat/tooling';
 import { withApprover } from '../changes/approve-change';
@@ -43,9 +43,8 @@ function firstCallers(name: string, { target, output }: Session): AppClients {
 }
 
 /** Without this check, operators could sign a file that the swarm can never accept. */
-function checkRequestSize(deployment: Deployment, genesisFile: string, hasVersions: boolean): void {
-  const requestBytesMax = hasVersions ? DEPLOY_REQUEST_BYTES_MAX : STATE_REQUEST_BYTES_MAX;
-  const bytesMax = Math.min(requestBytesMax, readGenesisFile(genesisFile).table.batchBytesMax);
+function checkRequestSize(deployment: Deployment, genesisFile: string): void {
+  const bytesMax = Math.min(DEPLOY_REQUEST_BYTES_MAX, readGenesisFile(genesisFile).table.batchBytesMax);
   const bytes = Buffer.byteLength(JSON.stringify(deployment)) + APPROVAL_BYTES;
   if (bytes > bytesMax)
     throw usageError(
@@ -62,31 +61,27 @@ export async function deploy(name: string, file: string, options: DeployOptions,
   const clients = new ClientArguments(options, session, 'operator');
   const givenCallers = options.callers && (await clientsOf(options.callers, '--callers', clients));
   const givenReaders = options.readers && (await clientsOf(options.readers, '--readers', clients));
-  const { before, names, hasVersions } = await withApprover(options, session, async (swarm) => {
+  const { before, names } = await withApprover(options, session, async (swarm) => {
     const app = await existingApp(swarm, name, limits);
     if (app === undefined) await finishRemoval(swarm, name, limits);
     return {
       before: app,
       names: await namesIn(swarm, [app, givenCallers, givenReaders], output),
-      hasVersions: supports(swarm.tickets.loopParts.protocol(), 'sandboxVersions'),
     };
   });
-  const sandbox = options.sandbox ?? defaultSandbox(before, hasVersions);
-  if (sandbox > 1 && !hasVersions)
-    throw new CliError(EXIT.no, 'CHANGE_REFUSED', '--sandbox 2 requires protocol 5: see `concordat member upgrade`.');
+  const sandbox = options.sandbox ?? defaultSandbox(before, true);
   const functions = functionChanges(before, checkModule(file, code, sandbox));
   const callers = sortedClients(givenCallers ?? before?.callers ?? firstCallers(name, session));
   const readers = sortedClients(givenReaders ?? before?.readers ?? []);
   const quotaBytes = options.quota ?? before?.quota_bytes ?? APP_BOUNDS.defaultQuotaBytes;
   const lonePause = options.lonePause ?? before?.lone_pause ?? false;
   const deployment = { code, callers, readers, quota_bytes: quotaBytes, lone_pause: lonePause, sandbox };
-  // Protocol 4 has only version 1, and no field for it.
-  const terms = { callers, readers, quotaBytes, lonePause, ...(hasVersions && { sandbox }) };
+  const terms = { callers, readers, quotaBytes, lonePause, sandbox };
   const fields = renderFields([...deploymentFields(deployment, names), ...functionFields(functions)]);
   const isUnchanged = before !== undefined && changedParts(before, deployment).length === 0;
   if (isUnchanged && options.out !== undefined)
     throw new CliError(EXIT.no, 'UNCHANGED', `${name} already has this code and these terms, so no file was written.`);
-  if (!isUnchanged) checkRequestSize(deployment, options.genesis, hasVersions);
+  if (!isUnchanged) checkRequestSize(deployment, options.genesis);
   const app = isUnchanged
     ? before
     : await withWrite(

@@ -1,32 +1,17 @@
 import { type CallOptions, StateError } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import {
-  APP_BOUNDS,
-  APP_KEYS,
-  type AppClients,
-  type AppDetails,
-  appPrefix,
-  type AppSummary,
-} from '@concordat/shared-state';
+import { APP_BOUNDS, APP_KEYS, type AppClients, type AppDetails, appPrefix } from '@concordat/shared-state';
 import type { Pair } from '../state/import-file';
 import { type Deployment } from './app-text';
 
 type Swarm = Pick<StateClient, 'apps' | 'state'>;
 
-const orIf =
-  <T>(code: StateError['code'], value: T) =>
-  (thrown: unknown): T => {
-    if (thrown instanceof StateError && thrown.code === code) return value;
-    throw thrown;
-  };
-
 /** Returns an application, or undefined if it is not deployed. */
 export const existingApp = ({ apps }: Swarm, name: string, options: CallOptions): Promise<AppDetails | undefined> =>
-  apps.get(name, options).catch(orIf('UNKNOWN_APP', undefined));
-
-/** Lists the applications, for the commands that also work before protocol 4. */
-export const appsIfSupported = ({ apps }: Swarm, options: CallOptions): Promise<readonly AppSummary[]> =>
-  apps.list(options).catch(orIf('CHANGE_REFUSED', []));
+  apps.get(name, options).catch((thrown: unknown) => {
+    if (thrown instanceof StateError && thrown.code === 'UNKNOWN_APP') return undefined;
+    throw thrown;
+  });
 
 /** Deletes the remaining keys of a removed application. Returns true if there were any. */
 export async function finishRemoval({ apps, state }: Swarm, name: string, options: CallOptions): Promise<boolean> {
@@ -41,7 +26,7 @@ export async function finishRemoval({ apps, state }: Swarm, name: string, option
 
 /** Returns the pairs whose keys belong to no application. */
 export async function withoutAppData(swarm: Swarm, pairs: readonly Pair[], options: CallOptions): Promise<Pair[]> {
-  const apps = pairs.some(({ key }) => key.startsWith(APP_KEYS)) ? await appsIfSupported(swarm, options) : [];
+  const apps = pairs.some(({ key }) => key.startsWith(APP_KEYS)) ? await swarm.apps.list(options) : [];
   return pairs.filter(({ key }) => !apps.some(({ name }) => key.startsWith(appPrefix(name))));
 }
 

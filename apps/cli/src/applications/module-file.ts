@@ -25,7 +25,7 @@ export function checkModule(file: string, code: string, sandbox: SandboxVersion)
   if (!isFailure(outcome)) return outcome;
   const advice =
     sandbox === 1 && !isFailure(inspect(code, 2))
-      ? ' It loads in version 2 of the sandbox: pass --sandbox 2, which requires protocol 5.'
+      ? ' It loads in version 2 of the sandbox: pass --sandbox 2.'
       : adviceFor(file, code);
   const error = stateErrorOf(outcome);
   throw usageError(`${sourceName(file)}: ${cellText(error.message)}.${advice}`, { details: appErrorDetails(error) });

@@ -1,7 +1,6 @@
 import { type CallOptions, StateError } from '@concordat/client';
 import { pendingMessage, type StateClient } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import { supports } from '@concordat/protocol';
 import { appPrefix, planRestore, type RestorePlan } from '@concordat/shared-state';
 import { cellText, CliError, EXIT, type ExitCode, readGenesisFile } from '@concordat/tooling';
 import { endWithDraft } from '../changes/draft';
@@ -86,14 +85,8 @@ export async function restore(
   const signer = options.out === undefined && hasOperatorKey(options) ? 'operator' : 'client';
   const connected = <T>(use: (swarm: StateClient) => Promise<T>): Promise<T> =>
     withSwarm(options, session, use, signer);
-  const isApproved = await connected(async ({ apps, tickets }) => {
+  const isApproved = await connected(async ({ apps }) => {
     const app = await apps.get(name, limits);
-    if (!supports(tickets.loopParts.protocol(), 'appRepairs'))
-      throw new CliError(
-        EXIT.no,
-        'CHANGE_REFUSED',
-        'restoring an application requires protocol 5: see `concordat member upgrade`.',
-      );
     if (app.restore?.digest !== digest) return false;
     if (app.status === 'restoring') return true;
     // A late operator, or one that has missed the last response, would otherwise discard all later calls.

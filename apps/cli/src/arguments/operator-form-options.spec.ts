@@ -20,7 +20,6 @@ describe('operator options of `concordat setup genesis`', () => {
 
   it.each([
     [[], 1, true],
-    [['--protocol-version=2'], 1, true],
     [['--operator-threshold=1'], 1, false],
     [['--operator-threshold=3'], 3, false],
   ])(
@@ -89,7 +88,6 @@ describe('operator options of `concordat setup provision`', () => {
 
   it.each([
     [['--operators=1', '--operator-threshold=2'], 'the number of operators is 1'],
-    [['--operators=3', '--operator-threshold=2', '--protocol-version=2'], 'needs protocol 3'],
     [['--operators=65'], '64'],
   ])(
     'rejects the invalid operator count or approval threshold in %j before any key is written',

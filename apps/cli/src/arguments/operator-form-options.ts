@@ -1,5 +1,5 @@
 import { type OperatorForm } from '@concordat/local-swarm';
-import { OPERATORS_MAX, operatorThresholdOf, supports, type EpochTable } from '@concordat/protocol';
+import { OPERATORS_MAX, operatorThresholdOf, type EpochTable } from '@concordat/protocol';
 import { type Command } from 'commander';
 import { type Output } from '../output/output';
 import { integer } from './options';
@@ -22,9 +22,6 @@ export const operatorFormOptions = (command: Command): Command =>
 export function warnOfThresholdOne(output: Output, form: OperatorForm, table: EpochTable): void {
   const count = table.operators.length;
   if (count < 2 || operatorThresholdOf(table) > 1 || form.operatorThreshold !== undefined) return;
-  const remedy = supports(table, 'operatorThreshold')
-    ? 'To require the approval of several operators, pass --operator-threshold.'
-    : 'A higher threshold needs protocol 3.';
-  const message = `the operator threshold is 1, so each of the ${count} operators can change the swarm alone. ${remedy}`;
+  const message = `the operator threshold is 1, so each of the ${count} operators can change the swarm alone. To require the approval of several operators, pass --operator-threshold.`;
   output.warning(message);
 }

@@ -1,5 +1,5 @@
 import { PROFILES } from '@concordat/local-swarm';
-import { CERTIFICATE_FORMS, ENGINES, PROTOCOL_VERSION } from '@concordat/protocol';
+import { CERTIFICATE_FORMS, ENGINES, OLDEST_SERVED_PROTOCOL, PROTOCOL_VERSION } from '@concordat/protocol';
 import { Option, type Command } from 'commander';
 import { integer } from './options';
 
@@ -15,8 +15,8 @@ export const swarmFormOptions = (command: Command): Command =>
     .addOption(engineOption())
     .option(
       '--protocol-version <n>',
-      `initial protocol version; choose an older one to support older verifiers (default: ${String(PROTOCOL_VERSION)})`,
-      integer(1, PROTOCOL_VERSION),
+      `initial protocol version; choose ${OLDEST_SERVED_PROTOCOL} to support programs of the previous release (default: ${String(PROTOCOL_VERSION)})`,
+      integer(OLDEST_SERVED_PROTOCOL, PROTOCOL_VERSION),
     )
     .addOption(
       new Option(

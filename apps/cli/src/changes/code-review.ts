@@ -1,6 +1,5 @@
 import { type CallOptions } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { supports } from '@concordat/protocol';
 import {
   type AppDetails,
   defaultSandbox,
@@ -81,8 +80,7 @@ export async function reviewCode(swarm: StateClient, change: OperatorChange, lim
   const deployment = deployIn(change);
   if (deployment !== undefined) {
     const before = await existingApp(swarm, deployment.app, limits);
-    const sandbox =
-      deployment.sandbox ?? defaultSandbox(before, supports(swarm.tickets.loopParts.protocol(), 'sandboxVersions'));
+    const sandbox = deployment.sandbox ?? defaultSandbox(before, true);
     return evaluated(deployment, sandbox, (after) => compared(before, after));
   }
   const rollback = rollbackIn(change);

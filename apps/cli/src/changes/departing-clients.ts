@@ -3,7 +3,7 @@ import { type Output } from '../output/output';
 
 /** Says what becomes of the clients of a member that leaves the member table, if it has admitted any. */
 export async function warnOfDepartingClients(api: HttpApi, party: string, output: Output): Promise<void> {
-  // A member of an earlier release has no clients, and no route for them.
+  // A warning that cannot be determined must not prevent the change.
   const page = await api.call('list_clients', { party }).catch(() => undefined);
   if (page === undefined || page.clients.length === 0) return;
   output.warning(

@@ -1,4 +1,4 @@
-import { type OperatorChange, StateError } from '@concordat/client';
+import { type OperatorChange } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { canonicalJson } from '@concordat/protocol';
 import { isClientId } from '@concordat/shared-state/display-names';
@@ -25,11 +25,7 @@ export async function refuseSecondVariant(
   timeoutMs: number,
 ): Promise<void> {
   if (me === undefined) return;
-  const list = await changes.list({ timeoutMs }).catch((thrown: unknown) => {
-    // Before protocol 3, one operator decides alone.
-    if (thrown instanceof StateError && thrown.code === 'CHANGE_REFUSED') return { changes: [] };
-    throw thrown;
-  });
+  const list = await changes.list({ timeoutMs });
   if (list.changes.length === 0) return;
   const own = await changes.of(write);
   const variants = list.changes.filter(({ change }) => differsOnlyIn(me, own, change));

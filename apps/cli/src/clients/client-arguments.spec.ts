@@ -55,8 +55,8 @@ describe('a client on the command line', () => {
     await expect(idOf('n0/bob')).rejects.toThrow('both a client and a file');
   });
 
-  it.each([3, 4])('is a key file if no client has that name, in protocol %i', async (protocol) => {
-    member = new LoneMember(protocol);
+  it('is a key file if no client has that name', async () => {
+    member = new LoneMember();
     expect(await idOf('n0/bob')).toBe(await idOf('./n0/bob'));
   });
 });

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { type AdmittedClient, StateError } from '@concordat/client';
+import { type AdmittedClient } from '@concordat/client';
 import { clientIdOf } from '@concordat/crypto';
 import { isClientId } from '@concordat/shared-state/display-names';
 import { cellText, CliError, EXIT, readGenesisFile, readMemberKey, usageError } from '@concordat/tooling';
@@ -96,14 +96,10 @@ export class ClientArguments {
 
   private lookUp(name: string): Promise<AdmittedClient | null> {
     const { options, session } = this;
-    const noneBeforeUpgrade = (thrown: unknown): null => {
-      if (thrown instanceof StateError && thrown.code === 'CHANGE_REFUSED') return null;
-      throw thrown;
-    };
     return withSwarm(
       options,
       session,
-      ({ clients }) => clients.get(name, { timeoutMs: options.timeoutMs }).catch(noneBeforeUpgrade),
+      ({ clients }) => clients.get(name, { timeoutMs: options.timeoutMs }),
       options.out === undefined ? this.signer : 'client',
     );
   }

@@ -21,7 +21,7 @@ export const clientTexts = (ids: readonly string[], names: ClientNames): string[
 
 /**
  * Returns the names of the clients whose ids occur in `value`, from a verified read. Returns none for JSON output, and if
- * the lookup fails, as it does before protocol 4. The ids are then shown.
+ * the lookup fails. The ids are then shown.
  */
 export async function namesIn(
   { clients }: Pick<StateClient, 'clients'>,

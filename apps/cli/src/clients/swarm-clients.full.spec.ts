@@ -41,10 +41,4 @@ describe('the client library for admitted clients', () => {
       { entry: null },
     ]);
   });
-
-  it('says that a swarm of protocol 3 must be upgraded', async () => {
-    await expect(new LoneMember(3).operator.clients.list()).rejects.toThrow(
-      /require protocol 4.*concordat member upgrade/,
-    );
-  });
 });

@@ -4,7 +4,7 @@ import { nativeHash } from '@concordat/crypto';
 import { clientId, fromBase64Url } from '@concordat/protocol';
 import { keysOf } from '@concordat/shared-state';
 import { cellText } from '@concordat/tooling';
-import { appsIfSupported, existingApp } from '../applications/deployed';
+import { existingApp } from '../applications/deployed';
 
 /** A key that has rights, but that a closed swarm refuses. */
 export interface UnadmittedKey {
@@ -39,7 +39,7 @@ export async function unadmittedKeys(swarm: StateClient, options: CallOptions): 
     add(writers, `writer of '${prefix}'`);
     add(readers, `reader of '${prefix}'`);
   }
-  for (const { name } of await appsIfSupported(swarm, options)) {
+  for (const { name } of await swarm.apps.list(options)) {
     const app = await existingApp(swarm, name, options);
     add(app?.callers ?? [], `caller of the application ${name}`);
     add(app?.readers ?? [], `reader of the application ${name}`);

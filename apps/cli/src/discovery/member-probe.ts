@@ -9,7 +9,7 @@ const TIMEOUT_MS = 1_000;
 /** The optional settings of a probe. */
 export interface ProbeOptions {
   readonly ca?: string | undefined;
-  /** Uses a route that needs no role. Members before 0.3.0 report no swarm id there. */
+  /** Uses a route that needs no role. */
   readonly isPublic?: boolean;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;

@@ -126,8 +126,8 @@ export class Target {
         `${namedBy} selects a swarm, but the address of its ${service} is not known: pass the address with ${OPTION_OF[service]}, or choose a local swarm with --swarm.`,
       );
     if (swarm === undefined) return DEFAULTS[service];
-    // A service may be running although no address file lists it. This applies to members that Docker Compose or an
-    // earlier release runs, and to guards that `concordat guard protect` starts.
+    // A service may be running although no address file lists it. This applies to members that Docker Compose runs,
+    // and to guards that `concordat guard protect` starts.
     const isGuard = service !== 'member' && service !== 'broker';
     const mayBeUnlisted =
       swarm.addresses === undefined ||

@@ -4,13 +4,15 @@ import { temporaryFolder } from '@concordat/tooling/testing';
 import { Output } from '../output/output';
 import { Session } from '../session';
 import { CapturedSurroundings, run } from '../testing/captured';
+import { foundWithoutGuards } from '../testing/guardless-genesis';
 import { findAppointments } from './find-appointments';
 
 const folder = temporaryFolder();
 afterAll(folder.remove);
 
 it("the CLI finds the authorization files that `concordat setup provision` wrote for all monitoring services, given only the operator's genesis path", async () => {
-  expect(await run(['setup', 'provision', '--out', folder.path, '--protocol-version', '2'])).toMatchObject({
+  await foundWithoutGuards(folder.path);
+  expect(await run(['setup', 'provision', '--out', folder.path])).toMatchObject({
     exitCode: 0,
   });
   const surroundings = new CapturedSurroundings({});

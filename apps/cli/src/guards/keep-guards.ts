@@ -1,4 +1,3 @@
-import { StateError } from '@concordat/client';
 import type { StateClient } from '@concordat/client/internal';
 import {
   GUARD_ROLES,
@@ -8,7 +7,7 @@ import {
   validateAppointment,
 } from '@concordat/guards';
 import { type AppointChange, type OperatorsChange, type TableChange } from '@concordat/protocol';
-import { CliError, primitivesOf, readGenesisFile, usageError } from '@concordat/tooling';
+import { primitivesOf, readGenesisFile, usageError } from '@concordat/tooling';
 import { approveChange, type Applied, type ApprovalOptions } from '../changes/approve-change';
 import { swarmOf } from '../changes/change-file';
 import { type Session } from '../session';
@@ -87,31 +86,13 @@ async function keepingGuards(
   return { kind: 'together', changes: [...steps, change] };
 }
 
-const isItemChanged = (thrown: unknown): boolean =>
-  thrown instanceof CliError && thrown.cause instanceof StateError && thrown.cause.reason === 'item_changed';
-
 /**
  * Approves a change of the operators together with the guards that it must record. Resolves and rejects like
  * `approveChange`.
- *
- * `concordat up` records its guards one by one just after an upgrade to protocol 3. If it records one while this command
- * signs, members reject the approval as stale. The command then builds the change again, once for each guard at most.
  */
-export async function approveKeepingGuards(
+export const approveKeepingGuards = (
   build: (swarm: StateClient) => Promise<OperatorsChange>,
   options: KeepOptions,
   session: Session,
-): Promise<Applied> {
-  for (let retries = 0; ; retries++) {
-    let change: TableChange | undefined;
-    const withGuards = async (swarm: StateClient): Promise<TableChange> => {
-      change = await keepingGuards(await build(swarm), swarm, options, session);
-      return change;
-    };
-    try {
-      return await approveChange(withGuards, options, session);
-    } catch (thrown) {
-      if (change?.kind !== 'together' || !isItemChanged(thrown) || retries === GUARD_ROLES.length) throw thrown;
-    }
-  }
-}
+): Promise<Applied> =>
+  approveChange(async (swarm) => keepingGuards(await build(swarm), swarm, options, session), options, session);

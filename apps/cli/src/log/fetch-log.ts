@@ -33,7 +33,6 @@ const ROUNDS_MAX = 25;
 type ExportPage = AnswerOf<'export_log'>;
 
 interface FetchOptions {
-  readonly withoutArchive?: boolean | undefined;
   /** Receives the log, and is saved only if the log is valid. */
   readonly body?: ExportBody;
   readonly gaps?: LogGaps;
@@ -82,11 +81,10 @@ class Download {
   }
 
   async run(): Promise<CheckedLog> {
-    const { body, withoutArchive = false } = this.options;
+    const { body } = this.options;
     for (let covered = 0, round = 0; round < ROUNDS_MAX; round++) {
       const start = await this.fetchReceipts();
-      // Loggers before 0.4.0 omit `archived`. They do not serve the receipts that link their archive to the log.
-      if (!withoutArchive && start.archived !== undefined && start.from !== covered) {
+      if (start.from !== covered) {
         covered = start.from;
         await this.fetchArchive();
         continue;

@@ -13,10 +13,10 @@ describe("the audit log's witnesses in a context", () => {
     expect(witnessesIn(context, 1, table)).toEqual(['https://n0', 'https://n1']);
   });
 
-  it('are its servers, if there are more than f, while the members accept no key proofs', () => {
-    const older = { ...table, members: table.members.map((member) => ({ ...member, protocol: 3 })) };
-    expect(witnessesIn(context, 1, older)).toBeUndefined();
-    expect(witnessesIn(context, 0, older)).toEqual(context.servers);
+  it('are its servers, if it lists at most f members and more than f servers', () => {
+    const { servers } = context;
+    expect(witnessesIn({ servers }, 1, table)).toBeUndefined();
+    expect(witnessesIn({ servers }, 0, table)).toEqual(servers);
   });
 });
 

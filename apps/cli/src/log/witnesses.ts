@@ -1,5 +1,5 @@
 import { agreedHeadsOf, type LogHead, parseLogName } from '@concordat/audit-log';
-import { type Epochs, supports, type EpochTable, type Genesis } from '@concordat/protocol';
+import { type Epochs, type EpochTable, type Genesis } from '@concordat/protocol';
 import { CliError, epochsIn, EXIT, fetchChain, type HttpApi, type SwarmContext, usageError } from '@concordat/tooling';
 
 /**
@@ -27,8 +27,7 @@ export function witnessesIn(
   f: number,
   table?: EpochTable,
 ): readonly string[] | undefined {
-  const acceptsKeys = table === undefined || supports(table, 'admittedClients');
-  if (members.length <= f || !acceptsKeys) return servers.length > f ? servers : undefined;
+  if (members.length <= f) return servers.length > f ? servers : undefined;
   const isCurrent = (id: string): boolean => table?.members.some(({ nodeId }) => nodeId === id) ?? true;
   return members.filter(({ nodeId }) => isCurrent(nodeId)).map(({ url }) => url);
 }

@@ -35,14 +35,7 @@ export function membersOf(options: ServerOptions, session: Session): HttpApi[] {
 }
 
 async function offerOf(api: HttpApi, { swarmId }: SnapshotTrust): Promise<AnswerOf<'get_snapshot'>> {
-  const offer = await api.call('get_snapshot', {}, { timeoutMs: OFFER_TIMEOUT_MS }).catch((thrown: unknown) => {
-    if (!(thrown instanceof CliError) || thrown.code !== 'NOT_FOUND') throw thrown;
-    throw new CliError(
-      EXIT.no,
-      'NOT_FOUND',
-      `${api.server} serves no snapshots: restart it with release 0.3.0 or newer.`,
-    );
-  });
+  const offer = await api.call('get_snapshot', {}, { timeoutMs: OFFER_TIMEOUT_MS });
   if (offer.swarm_id === swarmId) return offer;
   throw new CliError(
     EXIT.no,

@@ -1,12 +1,6 @@
 import { CertificateError } from '@concordat/client/verify';
-import {
-  type Predecessor,
-  PREDECESSOR_SNAPSHOT,
-  PROTOCOL_VERSION,
-  supports,
-  type SignatureScheme,
-} from '@concordat/protocol';
-import { checkSuccessorProtocol, predecessorOf, readSnapshot, type Snapshot } from '@concordat/recovery';
+import { type Predecessor, PREDECESSOR_SNAPSHOT, type SignatureScheme } from '@concordat/protocol';
+import { predecessorOf, readSnapshot, type Snapshot } from '@concordat/recovery';
 import { commandLine, type SnapshotStart, usageError } from '@concordat/tooling';
 import { type Session } from '../session';
 import { endOf, onSnapshot, snapshotIn } from './snapshot-check';
@@ -14,7 +8,6 @@ import { endOf, onSnapshot, snapshotIn } from './snapshot-check';
 /** The options of a founding command that concern a start from a snapshot. */
 export interface SnapshotStartOptions extends SnapshotStart {
   readonly stoppedAt?: number;
-  readonly protocolVersion?: number;
   readonly scheme?: SignatureScheme;
 }
 
@@ -35,16 +28,13 @@ export function foundSuccessor(
   options: SnapshotStartOptions,
   { output }: Pick<Session, 'output'>,
 ): Predecessor {
-  const { stoppedAt = Date.now(), protocolVersion = PROTOCOL_VERSION, scheme = 'ed25519' } = options;
-  if (!supports(protocolVersion, 'snapshotSuccessors'))
-    throw usageError('--from-snapshot requires protocol 3: omit --protocol-version.');
+  const { stoppedAt = Date.now(), scheme = 'ed25519' } = options;
   const snapshot = onSnapshot(file, () => readSnapshot(snapshotIn(file), { maxEpochAge: Infinity }));
   const { signatureScheme } = snapshot.genesis.table;
   if (scheme !== signatureScheme)
     throw usageError(
       `the clients in ${file} have ${signatureScheme} keys: create the successor with --scheme ${signatureScheme}.`,
     );
-  onSnapshot(file, () => checkSuccessorProtocol(snapshot, protocolVersion));
   checkNotInFuture(stoppedAt, snapshot);
   try {
     const predecessor = predecessorOf(snapshot, stoppedAt);

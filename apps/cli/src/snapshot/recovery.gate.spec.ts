@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { signSuccession } from '@concordat/client';
-import { draftSuccession, type JointSuccession } from '@concordat/client/internal';
+import { draftSuccession, type JointSuccession, SUCCESSION_FORMAT } from '@concordat/client/internal';
 import { verifySuccession } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
-import { swarmId, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
+import { signValue } from '@concordat/guards';
+import { genesisToJson, swarmId, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
 import { RecordedSwarm, writeSnapshot } from '@concordat/recovery/testing';
 import {
   genesisText,
@@ -82,7 +82,7 @@ describe('operator approval to replace a lost cluster with a new one', () => {
   });
 
   it.each([1, 2])(
-    "is valid with a single signature only if the lost cluster required just one operator's approval (approvals required: %i)",
+    "is valid in the format with a single signature only if the lost cluster required just one operator's approval (approvals required: %i)",
     async (threshold) => {
       const { swarm, sign, signed, next, verdictOn } = await disaster(threshold);
       await sign(0);
@@ -91,9 +91,18 @@ describe('operator approval to replace a lost cluster with a new one', () => {
         publicKey: keys[0]!.publicKey,
         sign: signatureSuite('ed25519').prepareSigner(keys[0]!.privateKey),
       };
-      expect(
-        verdictOn(signSuccession({ epochs, ...certified! }, next, primitivesOf(swarm.genesis), signer)).holds,
-      ).toBe(threshold === 1);
+      const { sequence, state_digest } = certified!.checkpoint;
+      const claim = { format: SUCCESSION_FORMAT, sequence, state_digest, successor: swarmId(nativeHash, next) };
+      const { key, signature } = signValue('succession', swarm.id, claim, signer);
+      const single = {
+        format: SUCCESSION_FORMAT,
+        epochs,
+        ...certified!,
+        successor: genesisToJson(next),
+        key,
+        signature,
+      };
+      expect(verdictOn(single).holds).toBe(threshold === 1);
     },
   );
 
@@ -149,7 +158,6 @@ describe('creating a swarm from a snapshot', () => {
     ['--stopped-at', '2200-01-01T00:00:00Z', 'in the future'],
     ['--stopped-at', '2020-01-01T00:00:00Z', 'the snapshot is newer'],
     ['--stopped-at', '2025-01-01T00:00:00', 'with a zone'],
-    ['--protocol-version', '2', 'requires protocol 3'],
     ['--scheme', 'rsa-pss-2048', 'have ed25519 keys'],
     ['--from-snapshot', 'absent', 'ENOENT'],
   ])('fails with a usage error for the unusable option %s %s', async (option, value, reason) => {
@@ -342,9 +350,4 @@ describe('`concordat context follow`', () => {
     expect((await follow()).err).toContain(message);
     expect(readContextFile(file).swarmId).toBe(swarm.id);
   });
-});
-
-it('a successor below protocol 4 cannot start from a snapshot that has rules for admitted clients', async () => {
-  const { found } = await disaster(1);
-  expect(await found('--protocol-version', '3')).toMatchObject({ out: '', err: text('needs protocol 4, not 3') });
 });

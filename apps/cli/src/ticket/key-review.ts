@@ -53,7 +53,7 @@ function refuseSharedKeys({ approvers }: Policy, records: ClientRecords): void {
     }
 }
 
-/** Members check a policy only at its last approval before protocol 5, and never see one that goes to a file. */
+/** Members cannot check a policy that goes to a file. */
 function refuseInvalid({ before, after }: PolicyChange): void {
   const failure = validatePolicy(after);
   if (failure === undefined) return;

@@ -107,14 +107,6 @@ it('gives no link and warns if the lookups fail', async () => {
   expect(warnings).toEqual([expect.stringContaining('cannot look up passkeys')]);
 });
 
-it('links to the live page without a warning before protocol 4', async () => {
-  member = new LoneMember(3);
-  const ticket = await request({ id: member.client().tickets.id! });
-  jest.spyOn(member.operator.tickets, 'policy').mockRejectedValue(new Error('no quorum'));
-  expect(await hosts(ticket)).toEqual(['live.test']);
-  expect(warnings).toEqual([]);
-});
-
 it('repeats a failed lookup of links', async () => {
   const ticket = await request({ id: await enrol('alice', 'a.test') });
   jest.spyOn(member.operator.clients, 'getMany').mockRejectedValueOnce(new Error('no quorum'));

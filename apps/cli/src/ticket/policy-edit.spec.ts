@@ -62,10 +62,4 @@ describe('updating single settings of a policy', () => {
     await expect(update(edit)).rejects.toThrow(message);
     expect(await tickets.policy('pay')).toEqual(first);
   });
-
-  it('says that a swarm of protocol 3 must be upgraded', async () => {
-    ({ tickets } = new LoneMember(3).operator);
-    await tickets.setPolicy(TERMS);
-    await expect(update({ settings: { rule: 2 } })).rejects.toThrow('concordat member upgrade');
-  });
 });

@@ -1,6 +1,5 @@
 import { type AdmittedClient, type CallOptions, type Policy, StateError, type SwarmTickets } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { supports } from '@concordat/protocol';
 import { clientIdsIn, keyName } from '@concordat/shared-state/display-names';
 import { EXIT, type ExitCode } from '@concordat/tooling';
 import { namesIn } from '../clients/shown-names';
@@ -24,16 +23,13 @@ export const existingPolicy = (
 /** The records of admitted clients, by client id. */
 export type ClientRecords = ReadonlyMap<string, AdmittedClient>;
 
-/** Reads the records of the clients whose ids occur in `value`. There are none before protocol 4. */
+/** Reads the records of the clients whose ids occur in `value`. */
 export async function recordsIn(
   { clients }: PolicySwarm,
   value: unknown,
   options: CallOptions,
 ): Promise<ClientRecords> {
-  const found = await clients.getMany(clientIdsIn(value), options).catch((thrown: unknown) => {
-    if (thrown instanceof StateError && thrown.code === 'CHANGE_REFUSED') return [];
-    throw thrown;
-  });
+  const found = await clients.getMany(clientIdsIn(value), options);
   return new Map(found.flatMap((client) => (client === null ? [] : [[client.id, client]])));
 }
 
@@ -55,6 +51,6 @@ export async function warnOfUnmetRules(
 /** Prints a policy with the names of its clients. */
 export async function printPolicy(swarm: PolicySwarm, policy: Policy, { output }: Session): Promise<ExitCode> {
   const names = await namesIn(swarm, policy, output, keyName);
-  output.result(policy, () => policyText(policy, names, supports(swarm.tickets.loopParts.protocol(), 'keyRecords')));
+  output.result(policy, () => policyText(policy, names));
   return EXIT.done;
 }

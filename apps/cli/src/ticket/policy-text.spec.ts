@@ -1,7 +1,6 @@
 import { DAY_MS } from '@concordat/protocol';
 import { type PolicyTerms, policyWithDefaults } from '@concordat/shared-state';
-import { printPolicy } from './policy-reads';
-import { policyDifferences } from './policy-text';
+import { policyDifferences, policyText } from './policy-text';
 
 const policyWith = (terms: Partial<PolicyTerms>) =>
   policyWithDefaults({ name: 'pay', kinds: ['pay'], requesters: [], executors: [], rule: 0, ...terms }, 1);
@@ -17,13 +16,6 @@ it.each([
   expect(policyDifferences(policyWith({}), policyWith(terms), {})).toEqual(expected);
 });
 
-it.each([
-  [4, /are remembered +only as long as their tickets; for 400d after/],
-  [5, /are remembered +for 400d/],
-])('prints how long a swarm of protocol %i remembers keys', async (protocol, expected) => {
-  let printed = '';
-  const output = { json: true, result: (_: unknown, text: () => string) => (printed = text()) };
-  const swarm = { tickets: { loopParts: { protocol: () => protocol } } };
-  await printPolicy(swarm as never, policyWith({}), { output } as never);
-  expect(printed).toMatch(expected);
+it('prints how long keys are remembered', () => {
+  expect(policyText(policyWith({}), {})).toMatch(/are remembered +for 400d/);
 });

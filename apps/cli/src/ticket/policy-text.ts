@@ -57,16 +57,10 @@ const unitText = ({ unit }: Policy): string | undefined => unit && `${unit.name}
 
 const keyPeriodMs = (policy: Policy): number => Math.max(rememberMsOf(policy), policy.keep_ms);
 
-function rememberedText(policy: Policy, hasRecords: boolean): string {
-  if (rememberMsOf(policy) === 0) return 'only as long as their tickets';
-  const period = durationText(keyPeriodMs(policy));
-  return hasRecords
-    ? `for ${period}`
-    : `only as long as their tickets; for ${period} after \`concordat member upgrade\``;
-}
+const rememberedText = (policy: Policy): string =>
+  rememberMsOf(policy) === 0 ? 'only as long as their tickets' : `for ${durationText(keyPeriodMs(policy))}`;
 
-/** `hasRecords` is false if the swarm's protocol is older than 5. */
-export const policyText = (policy: Policy, names: ClientNames, hasRecords: boolean): string =>
+export const policyText = (policy: Policy, names: ClientNames): string =>
   renderFields([
     ['policy', `${policy.name}, version ${policy.version}`],
     ['kinds', policy.kinds],
@@ -92,7 +86,7 @@ export const policyText = (policy: Policy, names: ClientNames, hasRecords: boole
       'ended tickets are kept for',
       `${durationText(policy.keep_ms)}${policy.shrink_early === true ? ', or until their requester needs the room' : ''}`,
     ],
-    ['keys that have run are remembered', rememberedText(policy, hasRecords)],
+    ['keys that have run are remembered', rememberedText(policy)],
     ['halts after', policy.halt_after === 0 ? undefined : `${policy.halt_after} failures in a row`],
   ]);
 

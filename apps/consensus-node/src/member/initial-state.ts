@@ -1,13 +1,7 @@
 import { dirname, join } from 'node:path';
 import { type StableState } from '@concordat/consensus';
-import { errorMessage, type Genesis, PREDECESSOR_SNAPSHOT, type Sequence, protocolOf } from '@concordat/protocol';
-import {
-  checkSuccessorProtocol,
-  encodeInitialState,
-  genesisLedger,
-  initialStateFor,
-  readSnapshot,
-} from '@concordat/recovery';
+import { errorMessage, type Genesis, PREDECESSOR_SNAPSHOT, type Sequence } from '@concordat/protocol';
+import { encodeInitialState, genesisLedger, initialStateFor, readSnapshot } from '@concordat/recovery';
 import { type EpochStart } from '@concordat/replica-host';
 
 /** The state with which a snapshot starts. Before the first stable checkpoint, it has no certificate. */
@@ -37,7 +31,6 @@ export function withInitialState(
   try {
     // The genesis has the digest of the result, so the length of the old swarm's epoch chain needs no limit.
     const snapshot = readSnapshot(file, { maxEpochAge: Infinity });
-    checkSuccessorProtocol(snapshot, protocolOf(genesis.table));
     const initial = initialStateFor(predecessor, snapshot);
     const { pages } = initial;
     const state = recovered.state ?? {

@@ -60,14 +60,7 @@ export { type Scope } from './scopes/scope';
 export { scopeRefusal, watchRefusal } from './scopes/scope-refusal';
 export { SharedState } from './shared-state';
 export type { ReadOperation, StateView } from './state-view';
-export {
-  hasAppData,
-  hasClientData,
-  hasUnsupportedData,
-  type InitialState,
-  revisionAfter,
-  successorState,
-} from './successor-state';
+export { type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, resultDigest } from './tickets/arguments';
 export { COST_RULE, POLICY_DEFAULTS, REMEMBER_MS, TICKET_BOUNDS } from './tickets/bounds';
 export { amountText, ruleFor } from './tickets/cost-terms';

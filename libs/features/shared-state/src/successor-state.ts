@@ -1,12 +1,9 @@
 import type { Version } from '@concordat/page-tree';
-import { supports, Writer, type Hash, type ProtocolFeature } from '@concordat/protocol';
-import { AppRegistry } from './applications/app-registry';
-import { Rules } from './clients/rules';
+import { Writer, type Hash } from '@concordat/protocol';
 import { History } from './history';
 import { keyBytes } from './keys';
 import { accountOfEntry, decodeEntryHead, SPACES, type Space } from './layout';
 import type { Limits } from './limits';
-import { CURSOR_KEYS } from './retention/backfill';
 import { Store } from './store';
 import { inheritTickets } from './tickets/inherit';
 
@@ -48,12 +45,13 @@ const INHERITED: readonly Space[] = [
   'keyRecord',
   'recordExpiry',
 ];
-const APP_REPAIRS = [SPACES.previousCode, SPACES.applicationPause, SPACES.applicationRestore];
 /** The inherited key spaces that count towards no limit. */
 const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
   SPACES.account,
   SPACES.accessRules,
-  ...APP_REPAIRS,
+  SPACES.previousCode,
+  SPACES.applicationPause,
+  SPACES.applicationRestore,
   SPACES.application,
   SPACES.applicationUsage,
   SPACES.retention,
@@ -61,35 +59,6 @@ const UNCOUNTED: ReadonlySet<number | undefined> = new Set([
   SPACES.idempotencyExpiry,
   SPACES.idempotencyUsage,
 ]);
-
-function hasEntries(pages: Version | undefined, space: number): boolean {
-  const [first] = pages?.entries(Uint8Array.of(space)) ?? [];
-  return first?.[0][0] === space;
-}
-
-/** Returns true if a state has admitted clients, their holdings or their rules, which need protocol 4. */
-export const hasClientData = (pages: Version | undefined): boolean =>
-  [SPACES.accessRules, SPACES.client, SPACES.account].some((space) => hasEntries(pages, space));
-
-/** Returns true if a state has applications, which need protocol 4. */
-export const hasAppData = (pages: Version | undefined): boolean => hasEntries(pages, SPACES.application);
-
-/** Returns true if a state has key or idempotency records, replaced keys or rules that a protocol would ignore. */
-export function hasUnsupportedData(hash: Hash, pages: Version | undefined, protocol: number): boolean {
-  const apps = () => new AppRegistry(new Store(hash, pages)).all;
-  const terms = () => new Rules(new Store(hash, pages)).terms;
-  const uses: readonly (readonly [ProtocolFeature, () => boolean])[] = [
-    ['keyRecords', () => hasEntries(pages, SPACES.retention)],
-    ['earlierRejections', () => new Store(hash, pages).tree.get(CURSOR_KEYS.earlierRejections) !== undefined],
-    ['keyReplacement', () => hasEntries(pages, SPACES.clientKey)],
-    ['appRepairs', () => APP_REPAIRS.some((space) => hasEntries(pages, space))],
-    ['appRepairs', () => apps().some((app) => app.lone_pause !== undefined)],
-    ['sandboxVersions', () => apps().some((app) => app.sandbox !== undefined)],
-    ['largeQuotas', () => terms().large_quotas !== undefined],
-    ['ownershipByParty', () => terms().owners_by_party !== undefined],
-  ];
-  return uses.some(([feature, isUsed]) => !supports(protocol, feature) && isUsed());
-}
 
 /**
  * Returns the revision after which a successor continues: the time at which the old swarm had stopped, in microseconds.

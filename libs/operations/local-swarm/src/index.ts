@@ -13,13 +13,7 @@ export {
   TABLE_TERM_END,
   tableGuardIn,
 } from './folder/guard-credentials';
-export {
-  checkOperatorForm,
-  foundingThreshold,
-  operatorCountOf,
-  formSupports,
-  type OperatorForm,
-} from './folder/operator-form';
+export { checkOperatorForm, foundingThreshold, operatorCountOf, type OperatorForm } from './folder/operator-form';
 export { createOperatorKeys, numberedKeyFiles } from './folder/operator-keys';
 export { DEFAULT_SWARM, openSwarmState, type SwarmState } from './folder/state-folder';
 export { checkForm, defaultNodes, PROFILES, settingsOf, type SwarmForm } from './folder/swarm-form';

@@ -10,7 +10,6 @@ import {
   foundingThreshold,
   operatorCountOf,
   settingsOf,
-  formSupports,
   tableGuardIn,
   type OperatorForm,
   type SwarmForm,
@@ -97,9 +96,7 @@ export function foundSwarm(files: Files, out: string, founding: Founding): Genes
   for (const { file } of operatorKeys) files.note(file);
   const operators = operatorKeys.map(({ publicKey }) => publicKey);
   // Unlike a signed appointment, an entry in the member table can be revoked, and is valid under any threshold.
-  const guards = formSupports(founding, 'tableGuards')
-    ? GUARD_ROLES.map((role) => tableGuardIn(join(out, role), role, scheme))
-    : [];
+  const guards = GUARD_ROLES.map((role) => tableGuardIn(join(out, role), role, scheme));
   for (const { role } of guards) files.note(keyFileOf(out, role));
   const genesis = createGenesis({
     ...{ swarm, members, scheme, operators, operatorThreshold, guards, ...settings },

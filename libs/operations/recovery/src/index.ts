@@ -9,4 +9,4 @@ export {
   type SnapshotSource,
 } from './snapshot-file';
 export { type Snapshot, SnapshotVerifier, type SnapshotTrust } from './snapshot-verifier';
-export { checkSuccessorProtocol, initialStateFor, predecessorOf } from './successor';
+export { initialStateFor, predecessorOf } from './successor';

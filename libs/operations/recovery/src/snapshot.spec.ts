@@ -7,7 +7,7 @@ import { genesisFromJson, genesisToJson, swarmId, ZERO_DIGEST } from '@concordat
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { readSnapshot } from './snapshot-file';
 import { type Snapshot, type SnapshotTrust } from './snapshot-verifier';
-import { checkSuccessorProtocol, initialStateFor, predecessorOf } from './successor';
+import { initialStateFor, predecessorOf } from './successor';
 import { RecordedSwarm, type SnapshotParts, writeSnapshot } from './testing/recorded-swarm';
 
 const folder = temporaryFolder();
@@ -165,11 +165,5 @@ describe('a snapshot with an application', () => {
   it('gives a successor the code, and the data of calls before and after the checkpoint', () => {
     const { state } = read(new RecordedSwarm({}, saved).operate(add).snapshot());
     expect(state.get('~app/counter/n')).toMatchObject({ value: '3' });
-  });
-
-  it('cannot start a successor whose protocol would ignore a part of it', () => {
-    expect(() => checkSuccessorProtocol(saved, 3)).toThrow('it has applications');
-    expect(() => checkSuccessorProtocol(saved, 4)).toThrow('needs protocol 5');
-    expect(() => checkSuccessorProtocol(saved, 5)).not.toThrow();
   });
 });

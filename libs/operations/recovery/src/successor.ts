@@ -1,14 +1,7 @@
 import { must } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import { originId, supports, type Predecessor } from '@concordat/protocol';
-import {
-  hasAppData,
-  hasClientData,
-  hasUnsupportedData,
-  type InitialState,
-  revisionAfter,
-  successorState,
-} from '@concordat/shared-state';
+import { originId, type Predecessor } from '@concordat/protocol';
+import { type InitialState, revisionAfter, successorState } from '@concordat/shared-state';
 import { encodeInitialState, initialStateDigest } from './ledgers';
 import { type Snapshot } from './snapshot-verifier';
 
@@ -19,22 +12,6 @@ function derive({ state, pages, logTime, genesis }: Snapshot, stoppedAt: number)
     `the old swarm cannot have stopped at ${new Date(stoppedAt).toISOString()}, because the snapshot is newer`,
   );
   return successorState(nativeHash, { pages, limits: state.limits }, stoppedAt);
-}
-
-/** Throws a CertificateError if a successor with this protocol would ignore the snapshot's applications, rules or records. */
-export function checkSuccessorProtocol({ pages }: Snapshot, protocol: number): void {
-  must(
-    supports(protocol, 'applications') || !hasAppData(pages),
-    `it has applications, so the successor needs protocol 4, not ${protocol}`,
-  );
-  must(
-    supports(protocol, 'admittedClients') || !hasClientData(pages),
-    `it has admitted clients or rules for them, so the successor needs protocol 4, not ${protocol}`,
-  );
-  must(
-    !hasUnsupportedData(nativeHash, pages, protocol),
-    `it has records of ticket keys or rules for clients that older protocols ignore, so the successor needs protocol 5, not ${protocol}`,
-  );
 }
 
 /** Returns the genesis field of a swarm that starts from the snapshot. Throws a CertificateError if the time is too early. */

@@ -37,4 +37,4 @@ export {
   type SwarmThreatLevel,
 } from './protection/security-status';
 export { askMembers, type Ask, type AskOptions } from './ask-members';
-export { signSuccession, type CertifiedState, type Succession, type SuccessionProof } from './epochs/succession';
+export type { CertifiedState, Succession, SuccessionProof } from './epochs/succession';

@@ -166,9 +166,10 @@ export class ChangeRequester {
       node_id: operation.node_id,
       wait: wait ? 'epoch' : 'decision',
       timeout_ms: timeoutMs,
+      ...(force && { force }),
     } as const;
-    return sendChecked({ change: requested, force, first: this.api, members: this.members() }, (api, forced) =>
-      api.call(CHANGE_CALLS[operation.kind], { ...request, ...forced }, { headers }),
+    return sendChecked({ change: requested, force, first: this.api, members: this.members() }, (api) =>
+      api.call(CHANGE_CALLS[operation.kind], request, { headers }),
     );
   }
 

@@ -18,7 +18,7 @@ const MEMBERS = {
     [LEAVE]: ({ url }) => (url.includes('force=true') ? accepted() : refusal(409, 'WOULD_LOSE_QUORUM')),
   },
   faulty: { [CHECK]: checks(true), [LEAVE]: () => refusal(409, 'WOULD_LOSE_QUORUM') },
-  old: { [LEAVE]: ({ url }) => (url.includes('force') ? refusal(400, 'INVALID_FIELD') : accepted()) },
+  unchecked: { [LEAVE]: accepted },
 } satisfies Record<string, Routes>;
 
 let servers: FakeServer[];
@@ -30,7 +30,7 @@ async function send(kinds: readonly (keyof typeof MEMBERS)[], force: boolean) {
   const members = servers.map(({ url }) => new HttpApi(url));
   const outcome = await sendChecked(
     { change: { kind: 'leave', node_id: 'n3' }, force, first: members[0]!, members },
-    (api, fields) => api.call('remove_member', { node_id: 'n3', ...fields }),
+    (api) => api.call('remove_member', { node_id: 'n3', ...(force && { force }) }),
   ).then(
     ({ status }) => status,
     (thrown: unknown) => (thrown as CliError).code,
@@ -47,9 +47,9 @@ it.each<[readonly (keyof typeof MEMBERS)[], boolean, string, number[]]>([
   [['refuses', 'refuses', 'refuses'], true, 'pending', [0]],
   [['faulty', 'passes', 'passes'], false, 'pending', [0, 1]],
   [['faulty', 'refuses', 'refuses'], true, 'pending', [0, 1]],
-  [['old', 'refuses', 'old'], false, 'WOULD_LOSE_QUORUM', []],
-  [['old', 'refuses', 'old'], true, 'pending', [0]],
-  [['old', 'old', 'old'], false, 'pending', [0]],
+  [['unchecked', 'refuses', 'unchecked'], false, 'WOULD_LOSE_QUORUM', []],
+  [['unchecked', 'refuses', 'unchecked'], true, 'pending', [0]],
+  [['unchecked', 'unchecked', 'unchecked'], false, 'pending', [0]],
 ])('a change for the members %j, with force %s, ends with %s', async (kinds, force, outcome, receivers) => {
   expect(await send(kinds, force)).toEqual([outcome, receivers]);
 });

@@ -15,8 +15,8 @@ export interface CheckedChange {
   readonly members: readonly HttpApi[];
 }
 
-/** Sends the signed change to a member, with these additional fields. */
-export type SendChange = (member: HttpApi, fields: { readonly force?: true }) => Promise<ChangeState>;
+/** Sends the signed change to a member. */
+export type SendChange = (member: HttpApi) => Promise<ChangeState>;
 
 /**
  * Asks the members who could vote after a change, and then sends it (Spec §7.14). If one member refuses a change that the
@@ -34,19 +34,16 @@ export async function sendChecked(
     throw new CliError(EXIT.no, 'WOULD_LOSE_QUORUM', `${cellText(String(verdict.warning))}: ${FORCE_ADVICE}.`);
   const isOverruled = force || verdict !== undefined;
   const others = isOverruled ? members.filter(({ server }) => server !== first.server) : [];
-  // Members before 0.6.0 reject the field `force`, so only a member that has refused gets it.
-  const variants: readonly Parameters<SendChange>[1][] = force ? [{}, { force }] : [{}];
   let refusal: unknown;
-  for (const member of [first, ...others])
-    for (const fields of variants) {
-      try {
-        const state = await send(member, fields);
-        return typeof verdict?.warning === 'string' ? { ...state, warning: verdict.warning } : state;
-      } catch (thrown) {
-        const isUnreached = member !== first && thrown instanceof CliError && thrown.cause instanceof NotSentError;
-        if (!isUnreached && !(thrown instanceof CliError && thrown.code === 'WOULD_LOSE_QUORUM')) throw thrown;
-        refusal ??= thrown;
-      }
+  for (const member of [first, ...others]) {
+    try {
+      const state = await send(member);
+      return typeof verdict?.warning === 'string' ? { ...state, warning: verdict.warning } : state;
+    } catch (thrown) {
+      const isUnreached = member !== first && thrown instanceof CliError && thrown.cause instanceof NotSentError;
+      if (!isUnreached && !(thrown instanceof CliError && thrown.code === 'WOULD_LOSE_QUORUM')) throw thrown;
+      refusal ??= thrown;
     }
+  }
   throw refusal;
 }

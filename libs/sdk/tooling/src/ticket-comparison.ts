@@ -1,10 +1,4 @@
-import {
-  type CallOptions,
-  type EarlierRejections,
-  StateError,
-  type SwarmTickets,
-  type Ticket,
-} from '@concordat/client';
+import { type CallOptions, type EarlierRejections, type SwarmTickets, type Ticket } from '@concordat/client';
 import { NOT_SEARCHED, rejectionsField } from '@concordat/shared-state';
 import { type EqualTicket } from '@concordat/shared-state/warnings';
 
@@ -13,9 +7,6 @@ export interface ComparedTicket extends Ticket {
   readonly equal?: readonly EqualTicket[] | null;
   readonly rejections?: EarlierRejections;
 }
-
-/** The codes with which a swarm before protocol 5 refuses the search, depending on the kind of client. */
-const UNSUPPORTED: readonly string[] = ['CHANGE_REFUSED', 'INVALID_FIELD'];
 
 async function equalField(
   tickets: Pick<SwarmTickets, 'equal'>,
@@ -26,8 +17,8 @@ async function equalField(
     const found = await tickets.equal(ticket, { ...options, byPosition: true });
     if (found.tickets.length === 0) return found.indexed ? {} : { equal: null };
     return { equal: found.tickets.map(({ id, state }) => ({ id, state })) };
-  } catch (thrown) {
-    return thrown instanceof StateError && UNSUPPORTED.includes(thrown.code) ? {} : { equal: null };
+  } catch {
+    return { equal: null };
   }
 }
 

@@ -85,17 +85,10 @@ describe('`concordat audit log export`', () => {
     expect((await log('export', file())).err).toContain('BUSY');
   });
 
-  it('omits the archive on request, and for a logger before 0.4.0', async () => {
-    expect(await exported('--without-archive')).toEqual(logger.texts.slice(2));
-    logger.overrides = { archived: undefined };
-    expect(await exported()).toEqual(logger.texts.slice(2));
-  });
-
   it.each([
     ['belongs to another swarm', { swarm_id: 'f'.repeat(64) }, 'swarm_id does not match'],
     ['has another name than its head', { log: 'other' }, 'its name changed'],
     ['does not advance', { next: 2 }, 'does not advance'],
-    ['is always pruned first', { from: 1, archived: undefined }, 'prunes entries faster'],
   ])('keeps the earlier export if the log %s', async (_, overrides, reason) => {
     writeFileSync(file(), 'earlier');
     logger.overrides = overrides;
@@ -103,6 +96,17 @@ describe('`concordat audit log export`', () => {
     expect([exitCode, out + err]).toEqual([1, expect.stringContaining(reason)]);
     expect(readFileSync(file(), 'utf8')).toBe('earlier');
     expect(readdirSync(folder).sort()).toEqual(['genesis.json', 'log.json']);
+  });
+
+  it('keeps the earlier export if the log is always pruned first', async () => {
+    writeFileSync(file(), 'earlier');
+    logger.isArchived = () => false;
+    logger.onRequest = () => void logger.append(1).prune(logger.texts.length - 1);
+    expect(await log('export', file())).toMatchObject({
+      exitCode: 1,
+      err: expect.stringContaining('prunes entries faster') as string,
+    });
+    expect(readFileSync(file(), 'utf8')).toBe('earlier');
   });
 
   it.each([
@@ -123,14 +127,13 @@ describe('`concordat audit log export`', () => {
   });
 
   it.each([
-    ['an archive that the new export omits', (text: string) => text, ['--without-archive']],
-    ['an entry that the logger has changed since', (text: string) => text.replace(/é(?![^]*é)/, 'e'), []],
-    ['another format', (text: string) => text.replace('concordat.log.v1', 'concordat.log-tickets.v1'), []],
-  ])('keeps an export with %s', async (_, edit, args) => {
+    ['an entry that the logger has changed since', (text: string) => text.replace(/é(?![^]*é)/, 'e')],
+    ['another format', (text: string) => text.replace('concordat.log.v1', 'concordat.log-tickets.v1')],
+  ])('keeps an export with %s', async (_, edit) => {
     await exported();
     const earlier = edit(readFileSync(file(), 'utf8'));
     writeFileSync(file(), earlier);
-    const { exitCode, err } = await log('export', file(), ...args);
+    const { exitCode, err } = await log('export', file());
     expect([exitCode, err]).toEqual([0, expect.stringContaining('is kept as')]);
     expect(readFileSync(/kept as (.+)\.\n/.exec(err)![1]!, 'utf8')).toBe(earlier);
   });

@@ -45,9 +45,8 @@ export function registerLog(program: Command, session: Session): void {
     'Download the whole audit log, verify it, and write it to a file. A log with a gap is written too, but the command exits with 7.',
   )
     .argument('<file>', 'file to write the log to')
-    .option('--without-archive', 'omit the archived entries, which releases before 0.4.0 cannot verify')
     .addOption(allowPartialOption())
-    .action(session.action((file: string, options: ExportOptions) => exportLog(file, options, session)));
+    .action(session.action((file: string, options: LogOptions) => exportLog(file, options, session)));
   registerLogImport(log, session);
   verifyingCommand(
     log,
@@ -98,17 +97,12 @@ function verifyExport(log: OpenLog, trust: LogTrust, options: LogOptions, sessio
   return printWholeLog(verdict, gaps, options, session);
 }
 
-interface ExportOptions extends LogOptions {
-  readonly withoutArchive?: boolean;
-}
-
-async function exportLog(file: string, options: ExportOptions, session: Session): Promise<ExitCode> {
+async function exportLog(file: string, options: LogOptions, session: Session): Promise<ExitCode> {
   const trust = await trustOf(options, session);
-  const { withoutArchive } = options;
   const body = new ExportBody(file, { output: session.output, supersedes: supersedesLog });
   try {
     const gaps = new LogGaps();
-    const verdict = await fetchLog(loggerOf(options, session), trust, { withoutArchive, body, gaps });
+    const verdict = await fetchLog(loggerOf(options, session), trust, { body, gaps });
     return printWholeLog(verdict, gaps, options, session);
   } finally {
     body.close();

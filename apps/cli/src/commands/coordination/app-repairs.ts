@@ -10,7 +10,7 @@ const NAME = 'name of the application';
 export function registerRepairs(app: Command, session: Session): void {
   const repair = (command: Command, description: string): Command =>
     operatorOptions(keyOption(command))
-      .description(`${description} Requires an operator's key, and protocol 5.`)
+      .description(`${description} Requires an operator's key.`)
       .argument('<name>', NAME);
   repair(app.command('rollback'), 'Deploy the previous code again, and keep the data and the terms.').action(
     session.action(async (name: string, options: OfflineOptions) =>

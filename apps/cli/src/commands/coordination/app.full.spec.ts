@@ -34,8 +34,8 @@ function saved(content: string | Buffer, name = 'app.mjs'): string {
   return file;
 }
 
-function useProtocol(protocol: number): void {
-  member = new LoneMember(protocol, Date.now(), quickJsSandbox);
+function startMember(): void {
+  member = new LoneMember(undefined, Date.now(), quickJsSandbox);
   jest.spyOn(member.operator, 'close').mockResolvedValue();
   jest.mocked(createStateClient).mockReturnValue(member.operator);
 }
@@ -57,7 +57,7 @@ const failure = (exitCode: number, text: string): Captured => ({
 beforeAll(async () => {
   remote = await contextSwarm(folder.path, 'remote');
 });
-beforeEach(() => useProtocol(4));
+beforeEach(() => startMember());
 afterAll(async () => {
   await remote.server.close();
   folder.remove();
@@ -90,7 +90,7 @@ describe('`concordat app deploy`', () => {
   });
 
   it('rejects a module whose escapes exceed the largest request', async () => {
-    const file = saved(CODE.padEnd(APP_BOUNDS.codeBytes, '\n'));
+    const file = saved(CODE.padEnd(APP_BOUNDS.largeCodeBytes, '\n'));
     expect(await run('app deploy a --callers me', file)).toEqual(failure(EXIT.usage, 'shorten or minify'));
   });
 
@@ -121,19 +121,12 @@ describe('`concordat app deploy`', () => {
   });
 
   it('keeps the version of the sandbox until --sandbox names another', async () => {
-    expect(await deploy('--sandbox=2')).toEqual(failure(EXIT.no, 'requires protocol 5'));
-    useProtocol(5);
     await deploy('--callers=anybody', '--sandbox=1');
     expect((await run('app show a')).out).toMatch(/sandbox +1/);
     const large = saved(CODE.padEnd(APP_BOUNDS.largeCodeBytes));
     expect(await run('app deploy a', large)).toEqual(failure(EXIT.usage, 'pass --sandbox 2'));
     await run('app deploy a --sandbox=2', large);
     expect((await run('app show a')).out).toMatch(/sandbox +2/);
-  });
-
-  it('names the upgrade step in protocol 3', async () => {
-    useProtocol(3);
-    expect(await deploy()).toEqual(failure(EXIT.no, 'uses protocol 3: see `concordat member upgrade`'));
   });
 });
 
@@ -193,7 +186,7 @@ describe('a deployed application', () => {
   });
 });
 
-describe('in protocol 4', () => {
+describe('an application without data', () => {
   beforeEach(() => deploy('--callers', 'anybody'));
 
   it('a deployment lists the functions that appear and disappear', async () => {
@@ -208,22 +201,9 @@ describe('in protocol 4', () => {
     await run('app export a --force --out', file);
     expect(readFileSync(file, 'utf8')).toContain('sha256');
   });
-
-  it('the data can be exported, and the other repairs name the upgrade step', async () => {
-    const file = saved((await run('app export a')).out, 'data.jsonl');
-    for (const line of [
-      'rollback a',
-      'pause a',
-      'resume a',
-      `restore a ${file}`,
-      `deploy a ${saved(CODE)} --lone-pause`,
-    ])
-      expect(await run(`app ${line}`)).toEqual(failure(EXIT.no, 'see `concordat member upgrade`'));
-  });
 });
 
 it('a repeated pause or resumption says that nothing changed', async () => {
-  useProtocol(5);
   await deploy('--callers', 'anybody');
   expect((await run('app pause a')).out).toContain('Paused a.');
   expect((await run('app pause a')).out).toContain('Nothing changed: a was already paused.');
@@ -232,7 +212,6 @@ it('a repeated pause or resumption says that nothing changed', async () => {
 });
 
 it('an upgrade keeps a pause, and the term that allows it', async () => {
-  useProtocol(5);
   await deploy('--callers', 'anybody', '--lone-pause');
   await run('app pause a');
   expect((await run('app deploy a', saved(`${CODE}\n`))).out).toContain('Its calls are paused');
@@ -254,7 +233,6 @@ describe('`concordat app restore`', () => {
   }
 
   beforeEach(async () => {
-    useProtocol(5);
     await deploy('--callers', 'anybody');
     for (const from of [0, 600]) await member.operator.app('a').call('fill', { from, keys: 600 });
     exported = (await run('app export a')).out;

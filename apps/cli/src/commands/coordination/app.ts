@@ -19,7 +19,7 @@ const DEPLOY_HELP = `\n<clients> is "anybody", "none", or a list with commas. A 
 export function registerApp(program: Command, session: Session): void {
   const app = program
     .command('app')
-    .description('Deploy and call applications: JavaScript modules that every member runs. Requires protocol 4.');
+    .description('Deploy and call applications: JavaScript modules that every member runs.');
   registerChanges(app, session);
   registerRepairs(app, session);
   for (const [kind, description] of [
@@ -28,10 +28,7 @@ export function registerApp(program: Command, session: Session): void {
   ] as const) {
     const command = app.command(kind).option('--from <file>', 'read the input from this file, or - for standard input');
     if (kind === 'call')
-      command.option(
-        '--idempotency-key <text>',
-        'for 24 hours, your repeat with this text prints the first result (protocol 5)',
-      );
+      command.option('--idempotency-key <text>', 'for 24 hours, your repeat with this text prints the first result');
     stateOptions(command)
       .description(description)
       .argument('<name>', NAME)
@@ -76,8 +73,12 @@ function registerChanges(app: Command, session: Session): void {
     )
     .option('--readers <clients>', 'restricted clients that may query, read and watch (default: none)', repeated)
     .option('--quota <size>', `maximum size of the data (default: ${sizeText(APP_BOUNDS.defaultQuotaBytes)})`, size)
-    .option('--sandbox <version>', 'version of the globals and limits (default from protocol 5 on: 2)', integer(1, 2))
-    .option('--lone-pause', 'let one operator pause the application alone; requires protocol 5')
+    .option(
+      '--sandbox <version>',
+      'version of the globals and limits (default: 2, or that of the deployed version)',
+      integer(1, 2),
+    )
+    .option('--lone-pause', 'let one operator pause the application alone')
     .option('--no-lone-pause', "require the operators' threshold for a pause (default for a new application)")
     .addHelpText('after', DEPLOY_HELP);
   operatorOptions(keyOption(deploy)).action(

@@ -2,7 +2,13 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { weightsByReputation } from '@concordat/consensus';
 import { readKeyFile, signatureSuite } from '@concordat/crypto';
-import { genesisFromJson, PROTOCOL_VERSION, toBase64Url, type Genesis } from '@concordat/protocol';
+import {
+  genesisFromJson,
+  OLDEST_SERVED_PROTOCOL,
+  PROTOCOL_VERSION,
+  toBase64Url,
+  type Genesis,
+} from '@concordat/protocol';
 import { EXIT } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
@@ -97,9 +103,13 @@ describe('concordat setup genesis', () => {
   it('uses the newest protocol version unless an older one is requested', async () => {
     const founded = (...more: string[]) => run(['setup', 'genesis', ...memberArgs(4), ...more]);
     expect(parsed((await founded()).out).table.members[0]?.protocol).toBe(PROTOCOL_VERSION);
-    expect(parsed((await founded('--protocol-version', '2')).out).table.members[0]?.protocol).toBe(2);
-    expect((await founded('--protocol-version', '1')).out).toMatch(/^(?!.*"protocol")\{.*"members"/s);
-    expect(await founded('--protocol-version', String(PROTOCOL_VERSION + 1))).toMatchObject({ exitCode: EXIT.usage });
+    const oldest = await founded('--protocol-version', String(OLDEST_SERVED_PROTOCOL));
+    expect(parsed(oldest.out).table.members[0]?.protocol).toBe(OLDEST_SERVED_PROTOCOL);
+    for (const protocol of [OLDEST_SERVED_PROTOCOL - 1, PROTOCOL_VERSION + 1])
+      expect(await founded('--protocol-version', String(protocol))).toMatchObject({
+        exitCode: EXIT.usage,
+        err: expect.stringContaining(`from ${OLDEST_SERVED_PROTOCOL} to ${PROTOCOL_VERSION}`) as string,
+      });
   });
 
   it('derives voting weights from reputations when no weights are given', async () => {

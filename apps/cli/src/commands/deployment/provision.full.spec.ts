@@ -17,6 +17,7 @@ import { COMMON_DEFAULTS, configureGuard, GUARD_SETTINGS, openBroker, type Setti
 import { EXIT, genesisText, makeKey, readGenesisFile } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
+import { foundWithoutGuards } from '../../testing/guardless-genesis';
 
 /** Returns the contents of all files under a directory, by relative path. */
 const contents = (folder: string): Readonly<Record<string, string>> =>
@@ -258,8 +259,9 @@ describe("`concordat setup provision` (generates a cluster's credentials)", () =
   });
 
   it("replaces symlinks in a service's directory instead of overwriting their targets", async () => {
-    await provision('linked', '--nats-server', 'broker', '--protocol-version=2');
     const folder = join(temporary.path, 'linked');
+    await foundWithoutGuards(folder);
+    await provision('linked', '--nats-server', 'broker');
     const key = join(folder, 'operator', 'operator.json');
     const before = readFileSync(key, 'utf8');
     const links = ['orchestrator/appointment.json', 'node-0/ca.pem', 'node-0/genesis.json'].map((name) =>

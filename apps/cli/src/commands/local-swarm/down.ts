@@ -64,7 +64,7 @@ async function stop({ name, folder }: KnownSwarm, timeoutMs: number): Promise<bo
     throw new CliError(
       EXIT.no,
       'NO_CONTROL',
-      `swarm ${name} is still running: its \`concordat up\` may be from an earlier release. Stop it with Ctrl-C.`,
+      `swarm ${name} is still running, because its \`concordat up\` has not accepted the request: stop it with Ctrl-C.`,
     );
   return outcome === 'stopped';
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { type CertifiedState, signSuccession, type Succession } from '@concordat/client';
+import { type CertifiedState } from '@concordat/client';
 import {
   type EpochChainJson,
   addSuccessionSignature,
@@ -13,9 +13,8 @@ import {
 } from '@concordat/client/internal';
 import { CertificateError } from '@concordat/client/verify';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
-import { type KeySigner } from '@concordat/guards';
-import { type Genesis, type Sequence, swarmId, protocolOf } from '@concordat/protocol';
-import { checkSuccessorProtocol, initialStateFor, readSnapshot, type Snapshot } from '@concordat/recovery';
+import { type Genesis, type Sequence, swarmId } from '@concordat/protocol';
+import { initialStateFor, readSnapshot, type Snapshot } from '@concordat/recovery';
 import {
   cellText,
   CliError,
@@ -101,7 +100,10 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
   for (const pin of pinsOf(chains, genesis, pinOf(options, session)))
     examineSuccession(draft, genesis, primitives, { maxEpochAge, pin });
   if (snapshot !== undefined) checkLastEpoch(snapshot, draft.epochs);
-  const signed = sign(draft, before, { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) });
+  const signed = addSuccessionSignature(draft, before, {
+    publicKey,
+    sign: signatureSuite(scheme).prepareSigner(privateKey),
+  });
   const status = examineSuccession(signed, genesis, primitives, { maxEpochAge });
   const supersedes = (earlier: string): boolean => isDeepStrictEqual(draftIn(earlier), begun);
   writeJsonOutput(out, signed, { output: session.output, supersedes, isPublic: true });
@@ -109,7 +111,7 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
 }
 
 /** Reads the snapshot, and checks that the successor starts from it. An operator must not sign an unchecked state. */
-function snapshotFor({ predecessor, table }: Genesis, genesis: Genesis, options: SucceedOptions): Snapshot | undefined {
+function snapshotFor({ predecessor }: Genesis, genesis: Genesis, options: SucceedOptions): Snapshot | undefined {
   const { snapshot: file, successor, maxEpochAge } = options;
   if (file === undefined && predecessor === undefined) return undefined;
   if (file === undefined)
@@ -119,7 +121,6 @@ function snapshotFor({ predecessor, table }: Genesis, genesis: Genesis, options:
   return onSnapshot(file, () => {
     const snapshot = readSnapshot(snapshotIn(file), trustIn(genesis, { maxEpochAge }));
     checkNotInFuture(predecessor.stoppedAt, snapshot);
-    checkSuccessorProtocol(snapshot, protocolOf(table));
     initialStateFor(predecessor, snapshot);
     return snapshot;
   });
@@ -150,15 +151,6 @@ async function fromMember(
   const api = apiOf(options, session);
   const { epoch, checkpoint } = (await api.call('get_certified_state')) as CertifiedState;
   return { chain: await fetchChain(api, genesis, options.maxEpochAge), certified: { epoch, checkpoint } };
-}
-
-/** Signs in the format with one signature where that is enough, because older releases verify only that format. */
-function sign(draft: JointSuccession, status: SuccessionStatus, operator: KeySigner): Succession | JointSuccession {
-  const { epochs, certified, signatures } = draft;
-  const { threshold, successor } = status;
-  return threshold === 1 && successor.predecessor === undefined && certified !== null && signatures.length === 0
-    ? signSuccession({ epochs, ...certified }, successor, { hash: nativeHash }, operator)
-    : addSuccessionSignature(draft, status, operator);
 }
 
 function printStatus({ unsigned, ...content }: SuccessionStatus, file: string, { output }: Session): ExitCode {

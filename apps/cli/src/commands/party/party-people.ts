@@ -27,7 +27,7 @@ export function registerPeople(parent: Command, session: Session): void {
   command(
     'uninvite',
     uninvite,
-    'Withdraw all open invitations of a person, and keep the enrolled passkeys. Needs a quorum and protocol 5.',
+    'Withdraw all open invitations of a person, and keep the enrolled passkeys. Needs a quorum.',
   );
   command(
     'remove-person',
@@ -45,9 +45,9 @@ async function uninvite({ sponsor, name, fullName }: NamedClient): Promise<Perso
 
 async function remove({ sponsor, name, fullName }: NamedClient, output: Output): Promise<PersonReport> {
   const { party, swarm } = sponsor;
-  const { hasWithdrawn, deferred, revoked: names } = await removePerson(sponsor, name);
+  const { deferred, revoked: names } = await removePerson(sponsor, name);
   const revoked = names.map((key) => `${party}/${key}`);
-  const report = { id: undefined, revoked, invitations_withdrawn: hasWithdrawn };
+  const report = { id: undefined, revoked, invitations_withdrawn: deferred === undefined };
   if (deferred !== undefined) {
     const line = `Revoked ${revoked.join(', ')}, so far only locally. ${fullName} may have open invitations and further keys: repeat this command when the swarm has a quorum.`;
     return { ...report, deferred, lines: [line], exitCode: EXIT.unreachable };
@@ -56,13 +56,9 @@ async function remove({ sponsor, name, fullName }: NamedClient, output: Output):
     remainsOf(client, { party, person: name }, limits),
   );
   for (const warning of warnings) output.warning(warning);
-  if (!hasWithdrawn)
-    output.warning(
-      'open invitations stay valid until they expire, because withdrawing them requires protocol 5: see `concordat member upgrade`.',
-    );
   const lines = [
     revoked.length === 0 ? `${fullName} has no key left to revoke.` : `Revoked ${revoked.join(', ')}.`,
-    ...(hasWithdrawn ? [`Withdrew all open invitations of ${fullName}.`] : []),
+    `Withdrew all open invitations of ${fullName}.`,
     ...(keys.length === 0
       ? []
       : [

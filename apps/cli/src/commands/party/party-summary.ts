@@ -121,7 +121,7 @@ export async function showParty(folder: PartyFolder, output: Output): Promise<Ex
   const lines = value.changes.map(({ client, op, refused }) => {
     const change = `The ${op === 'admit_client' ? 'admission' : 'revocation'} of ${client}`;
     return refused === undefined
-      ? `${change} waits until your member confirms it, which needs a quorum and protocol 4. \`concordat client list\` shows what the swarm has executed.`
+      ? `${change} waits until your member confirms it, which needs a quorum. \`concordat client list\` shows what the swarm has executed.`
       : `${change} was refused (${cellText(refused)}): \`concordat party revoke\` removes the client.`;
   });
   return print(folder, value, output, lines);

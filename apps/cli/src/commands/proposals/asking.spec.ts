@@ -341,7 +341,7 @@ describe('proposal and status commands', () => {
 
   it('`history` escapes terminal control characters in decided values', async () => {
     const { exitCode, out } = await ask('proposal', 'history', '--limit', '3', '--cursor', 'c d');
-    expect(server.requests[0]?.url).toBe('/api/v1/history?limit=3&cursor=c%20d&scope=proposals');
+    expect(server.requests[0]?.url).toBe('/api/v1/history?scope=proposals&limit=3&cursor=c%20d');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('x\\u001b[31m');
     expect(out).not.toContain('\u001b');

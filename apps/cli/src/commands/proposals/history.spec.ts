@@ -37,9 +37,9 @@ describe('concordat proposal history', () => {
     answer = (query) => pages[query.get('cursor') ?? ''] ?? { status: 400, body: {} };
     expect(idsIn(await history('--json', '--limit', '3'))).toEqual(['node-0:0:2', 'node-0:0:1']);
     expect(server.requests.map(({ url }) => new URL(url, 'http://localhost').search)).toEqual([
-      '?limit=3&scope=proposals',
-      '?limit=3&cursor=9-0-0&scope=proposals',
-      '?limit=2&cursor=5-0-0&scope=proposals',
+      '?scope=proposals&limit=3',
+      '?scope=proposals&limit=3&cursor=9-0-0',
+      '?scope=proposals&limit=2&cursor=5-0-0',
     ]);
   });
 
@@ -47,16 +47,6 @@ describe('concordat proposal history', () => {
     answer = (query) => page(null, decision(1, query.get('scope') === 'all' ? 'log_head' : 'general'));
     expect((await history('--all')).out).toMatch(/category.*\n.*\n.*log_head/);
     expect((await history()).out).not.toContain('general');
-  });
-
-  it('filters out internal requests on the client if the member does not support filtering by `scope`', async () => {
-    const refusal = { error: { code: 'INVALID_FIELD', message: 'scope is not known' } };
-    answer = (query) =>
-      query.has('scope')
-        ? { status: 400, body: refusal }
-        : page(null, decision(3, 'log_head'), decision(2, 'system'), decision(1));
-    expect(idsIn(await history('--json'))).toEqual(['node-0:0:1']);
-    expect(idsIn(await history('--json', '--all'))).toHaveLength(3);
   });
 
   it('reports that no proposal has been decided when the history is empty', async () => {

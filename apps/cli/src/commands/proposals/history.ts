@@ -1,7 +1,6 @@
 import { type AnswerOf } from '@concordat/api';
 import { withHistory } from '@concordat/client/internal';
-import { ORDINARY_CATEGORIES } from '@concordat/protocol';
-import { cellText, CliError, type HttpApi, oneLine, renderFields, renderTable, shortened } from '@concordat/tooling';
+import { cellText, oneLine, renderFields, renderTable, shortened } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { genesisOption } from '../../discovery/parts';
@@ -48,7 +47,7 @@ export function registerHistory(program: Command, session: Session): void {
       session.action(async (options: HistoryOptions) => {
         const genesis = trustedGenesis(options, session);
         const history = await (genesis === undefined
-          ? latest((request) => pageOf(apiOf(options, session), request), options)
+          ? latest((request) => apiOf(options, session).call('get_history', request), options)
           : withHistory(genesis, reachOfMembers(options, session), (log) =>
               latest((request) => log.history(request), options),
             ).catch((thrown: unknown) => {
@@ -81,22 +80,6 @@ async function latest(
   }
   return { ...page, recent_decisions: found };
 }
-
-async function pageOf(api: HttpApi, { scope, limit, cursor }: PageRequest): Promise<AnswerOf<'get_history'>> {
-  try {
-    return await api.call('get_history', { limit, cursor, scope });
-  } catch (thrown) {
-    // Members of older releases reject the `scope` field. Fetch decisions of all categories from such a member, and
-    // filter them here.
-    if (!(thrown instanceof CliError && thrown.code === 'INVALID_FIELD' && thrown.message.includes('scope')))
-      throw thrown;
-    const page = await api.call('get_history', { limit, cursor });
-    const isWanted = (category = ''): boolean => scope === 'all' || proposed.has(category);
-    return { ...page, recent_decisions: page.recent_decisions.filter(({ category }) => isWanted(category)) };
-  }
-}
-
-const proposed: ReadonlySet<string> = new Set(ORDINARY_CATEGORIES);
 
 function describeHistory(history: AnswerOf<'get_history'>, all: boolean, isVerified: boolean): string {
   const { recent_decisions: rows, total_decisions: total } = history;

@@ -175,10 +175,4 @@ describe("an approver's keys", () => {
     expect(await succeeds('ticket list --mine')).toMatch(/asked.* you /);
     expect(await succeeds(`ticket vote ${id} approve`)).toContain(`Alice (${member.operator.tickets.id!}) approves`);
   });
-
-  it('need protocol 4', async () => {
-    member = new LoneMember(3);
-    await succeeds(`${SET} --approver ${partyId('a')}`);
-    await fails(`${SET} --approver ${partyId('a')},${partyId('b')}`, 'protocol 4');
-  });
 });

@@ -59,7 +59,7 @@ export function registerTicketLimits(ticket: Command, session: Session): void {
     session.action((name: string, limit: number, options: BudgetOptions) => setBudget(name, limit, options, session)),
   );
   operatorOptions(budget.command('restart'))
-    .description("Start a new window now, and reset the spent amount. Requires an operator's key and protocol 5.")
+    .description("Start a new window now, and reset the spent amount. Requires an operator's key.")
     .argument('<name>', 'name of the budget')
     .action(session.action((name: string, options: StateOptions) => restartBudget(name, options, session)));
   stateOptions(budget.command('list'))

@@ -34,7 +34,7 @@ interface UpdateOptions
 export function registerPolicyUpdate(policy: Command, session: Session): void {
   const command = policy
     .command('update')
-    .description("Change single settings of a policy, and keep all others. Requires an operator's key and protocol 4.")
+    .description("Change single settings of a policy, and keep all others. Requires an operator's key.")
     .argument('<name>', 'name of the policy')
     .option('--add-approver <[label=]client>', 'add an approver, or change its label', repeated)
     .option('--remove-approver <client>', 'remove an approver with all its keys', repeated)

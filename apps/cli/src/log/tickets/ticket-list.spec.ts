@@ -1,10 +1,9 @@
 import { LogChain, type LogHead, signHead } from '@concordat/audit-log';
-import { RefusedRequest } from '@concordat/client';
 import { EPOCH_CHAIN_FORMAT } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, signValue } from '@concordat/guards';
 import { nodeId, swarmId, toHex } from '@concordat/protocol';
-import { CliError, createGenesis, EXIT, type HttpApi } from '@concordat/tooling';
+import { createGenesis, type HttpApi } from '@concordat/tooling';
 import { listOmissions, listWarnings } from './list-summary';
 import { checkList, fetchedValues } from './ticket-list';
 
@@ -44,14 +43,8 @@ it('a list is invalid if the logger answers another query', async () => {
   await expect(check(headAt(4), { kind: 'pay' })).rejects.toThrow('another query');
 });
 
-it('a logger of release 0.5.0 is asked again without the fields that it rejects', async () => {
-  const cause = new RefusedRequest(400, 'INVALID_REQUEST', 'unknown field');
-  const call = (name: string, request: object = {}) =>
-    'with_open' in request ? Promise.reject(new CliError(EXIT.usage, 'USAGE', '', { cause })) : respond(name, request);
-  const values = fetchedValues({ call } as unknown as HttpApi, {});
-  expect(listWarnings(await checkList(values, { genesis, across: {} }, () => api), false)).toEqual([
-    expect.stringContaining('0.5.0'),
-  ]);
+it('a list of release 0.5.0 is valid, with a warning', async () => {
+  expect(listWarnings(await check(headAt(4)), false)).toEqual([expect.stringContaining('0.5.0')]);
 });
 
 it.each([

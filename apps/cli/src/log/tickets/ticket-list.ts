@@ -1,6 +1,4 @@
-import { type AnswerOf } from '@concordat/api';
 import { type TicketQuery, validateGrowth } from '@concordat/audit-log';
-import { RefusedRequest } from '@concordat/client';
 import {
   type ListedTicket,
   must,
@@ -11,7 +9,7 @@ import {
 } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { canonicalJson } from '@concordat/protocol';
-import { CliError, EXIT, type HttpApi, primitivesOf, usageError } from '@concordat/tooling';
+import { CliError, EXIT, type HttpApi, primitivesOf } from '@concordat/tooling';
 import { type LogTrust } from '../check-log';
 import { withRetries } from '../logger-pages';
 
@@ -27,34 +25,16 @@ export interface CheckedList extends TicketListProof {
   readonly requested?: TicketQuery;
 }
 
-type Flags = Readonly<Partial<Record<'with_open' | 'with_names', true>>>;
-
-/** Returns the first page of a list, and the flags that the logger accepts. Release 0.5.0 rejects all of them. */
-async function firstPage(
-  api: HttpApi,
-  query: TicketQuery,
-  flags: Flags,
-): Promise<[AnswerOf<'list_log_tickets'>, Flags]> {
-  try {
-    return [await withRetries(() => api.call('list_log_tickets', { ...query, ...flags })), flags];
-  } catch (thrown) {
-    const isRejected =
-      thrown instanceof CliError && thrown.cause instanceof RefusedRequest && thrown.cause.status === 400;
-    if (!isRejected || flags.with_open === undefined) throw thrown;
-    return firstPage(api, query, {});
-  }
-}
-
 /** Yields a logger's list. The consumer must verify each value before it takes the next. Rejects with a CliError. */
 export async function* fetchedValues(api: HttpApi, query: TicketQuery, isExport = false): AsyncGenerator {
   const status = await withRetries(() => api.call('get_log_status'));
-  const { size, audit_retention_days: days, damage, damaged_ranges: ranges = [] } = status;
+  const { size, damage, damaged_ranges: ranges = [] } = status;
   if (damage !== null && ranges.length === 0)
     throw new CliError(EXIT.no, 'LOG_DAMAGED', `the audit log is damaged: ${damage}.`);
-  if (days === undefined) throw usageError(`${api.server} cannot list tickets: upgrade that memory logger to 0.5.0.`);
   if (size === 0) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
   const needsNames = isExport || (query.approver ?? query.agent) !== undefined;
-  const [first, flags] = await firstPage(api, query, { with_open: true, ...(needsNames && { with_names: true }) });
+  const request = { ...query, with_open: true, ...(needsNames && { with_names: true }) } as const;
+  const first = await withRetries(() => api.call('list_log_tickets', request));
   const { head, appointment, epochs } = first;
   yield { format: TICKET_LIST_FORMAT, head, appointment, epochs };
   for (let { page, entries } = first; ;) {
@@ -63,7 +43,7 @@ export async function* fetchedValues(api: HttpApi, query: TicketQuery, isExport 
     yield* entries;
     const rest = { from: page.value.next, size: head?.value.size ?? 0 };
     if (rest.from >= rest.size) return;
-    ({ page, entries } = await withRetries(() => api.call('list_log_tickets', { ...query, ...flags, ...rest })));
+    ({ page, entries } = await withRetries(() => api.call('list_log_tickets', { ...request, ...rest })));
   }
 }
 

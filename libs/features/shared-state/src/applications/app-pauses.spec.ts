@@ -1,9 +1,8 @@
 import { ZERO_DIGEST } from '@concordat/protocol';
 import type { OperatorRequest } from '../changes/subject';
 import { CHANGE_BOUNDS } from '../changes/types';
-import { hasUnsupportedData } from '../successor-state';
 import { call, deploy, detailsIn, PAUSE, QUERY, REMOVE, RESUME, rollback } from '../testing/app-requests';
-import { basisIn, Bench } from '../testing/bench';
+import { Bench } from '../testing/bench';
 import { approvalBy, OPERATORS, withThreshold } from '../testing/threshold-bench';
 
 const RESTORE = { op: 'restore_app', app: 'a', digest: ZERO_DIGEST, keys: 0, bytes: 0 } as const;
@@ -87,13 +86,4 @@ it.each([
   ['no_such_app', { ...PAUSE, app: 'b' }],
 ])('the first approval of a repair fails with %s', (reason, request) => {
   expect(approve('first', request)).toMatchObject({ status: 'failed', result: { reason } });
-});
-
-it.each([false, true])('a successor needs protocol 5 exactly if one operator may pause (%s)', (mayPause) => {
-  const basis = basisIn(4);
-  const old = new Bench(basis);
-  old.ask('operator', deploy('code'));
-  old.upgrade();
-  old.ask('operator', deploy('code', { lone_pause: mayPause }));
-  expect(hasUnsupportedData(basis.hash, old.state.commit(), 4)).toBe(mayPause);
 });

@@ -1,8 +1,7 @@
-import { DAY_MS, portableHash, ZERO_DIGEST } from '@concordat/protocol';
+import { DAY_MS, ZERO_DIGEST } from '@concordat/protocol';
 import { SPACES } from '../layout';
 import type { StateRequest } from '../requests';
 import type { Failure, Outcomes } from '../results';
-import { hasUnsupportedData } from '../successor-state';
 import { basisIn, Bench, idOf } from '../testing/bench';
 import { admissionOf } from '../testing/client-bench';
 import { replacement } from '../testing/replacement';
@@ -132,15 +131,12 @@ describe('a call with an idempotency key', () => {
     expect([usage(), run('ann', WRITE).error, runs()]).toEqual([undefined, undefined, 1]);
   });
 
-  it('needs protocol 5, and so does a successor with its record', () => {
+  it('needs protocol 5', () => {
     const old = new Bench(basisIn(4));
     old.ask('operator', DEPLOY);
     expect(old.ask('ann', WRITE)).toMatchObject({ reason: 'unknown_field', params: { field: 'idempotency_key' } });
-    old.ask('ann', plain());
-    expect(hasUnsupportedData(portableHash, old.state.commit(), 4)).toBe(false);
     old.upgrade();
     expect(old.ask('ann', WRITE)).toEqual(old.ask('ann', WRITE));
-    expect(hasUnsupportedData(portableHash, old.state.commit(), 4)).toBe(true);
   });
 
   it.each(['', 'a\nb', 'é'.repeat(257)])('rejects invalid key %#', (key) => {

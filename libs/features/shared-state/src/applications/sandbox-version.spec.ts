@@ -1,5 +1,4 @@
 import { STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
-import { hasUnsupportedData } from '../successor-state';
 import { basisIn, Bench } from '../testing/bench';
 import type { Program, Sandbox } from './sandbox';
 import { APP_BOUNDS, type DeployApp } from './types';
@@ -20,12 +19,11 @@ describe("an application's version of the sandbox", () => {
     expect(deployments.map((fields) => versionAfter(bench, fields))).toEqual([undefined, 2, 2, 2, undefined]);
   });
 
-  it('passes to a successor, which needs protocol 5', () => {
+  it('passes to a successor', () => {
     const basis = basisIn(4);
     const bench = new Bench(basis);
     bench.upgrade();
     deploy(bench);
-    expect(hasUnsupportedData(basis.hash, bench.state.commit(), 4)).toBe(true);
     bench.succeed(1000);
     expect(bench.ask('ann', { op: 'get_app', app: 'a' })).toMatchObject({ app: { sandbox: 2 } });
   });

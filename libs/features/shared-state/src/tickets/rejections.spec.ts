@@ -2,7 +2,6 @@ import { DAY_MS } from '@concordat/protocol';
 import { basisOf, idOf } from '../testing/bench';
 import { RetentionBench } from '../testing/retention-bench';
 import { TERMS } from '../testing/ticket-bench';
-import { hasUnsupportedData } from '../successor-state';
 import { rejectionsQuestion, type EarlierRejections } from './rejections';
 import type { Ask, TicketOutcomes } from './requests';
 
@@ -250,13 +249,5 @@ describe('the upgrade from protocol 5', () => {
     bench.upgrade();
     expect(bench.put('agent', 'large', 'x'.repeat(7000)).error).toBe('STATE_FULL');
     expect([isKept(rejected), search(rejected)]).toEqual([true, undefined]);
-  });
-
-  it('leaves a state from which no successor on protocol 5 can start', () => {
-    const isUnsupported = () => hasUnsupportedData(basisOf().hash, bench.state.commit(), 5);
-    expect(isUnsupported()).toBe(false);
-    bench.upgrade();
-    lapse(ask());
-    expect(isUnsupported()).toBe(true);
   });
 });

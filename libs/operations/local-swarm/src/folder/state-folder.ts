@@ -19,13 +19,7 @@ import {
 import { type FoundingSettings, foundingSettings } from './founding-settings';
 import { keepCopy, restoreGenesis } from './genesis-copy';
 import { tableGuardIn } from './guard-credentials';
-import {
-  checkOperatorForm,
-  foundingThreshold,
-  operatorCountOf,
-  formSupports,
-  type OperatorForm,
-} from './operator-form';
+import { checkOperatorForm, foundingThreshold, operatorCountOf, type OperatorForm } from './operator-form';
 import { createOperatorKeys, operatorKeyFiles, publicKeyIn } from './operator-keys';
 import { checkForm, settingsOf, type SwarmForm } from './swarm-form';
 
@@ -137,9 +131,7 @@ function createState(
   const members = createMemberKeys(folder, nodes, 'ed25519', needsBlsKeys(settings));
   const operators = createOperatorKeys(folder, operatorCountOf(form), 'ed25519').map(({ publicKey }) => publicKey);
   // Guards in the member table keep working when the operators or their threshold change later.
-  const guards = formSupports(form, 'tableGuards')
-    ? GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519'))
-    : [];
+  const guards = GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519'));
   keepSnapshot(folder, form);
   writeGenesisFile(
     genesisFile,

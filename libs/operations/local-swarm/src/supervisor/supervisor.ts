@@ -23,7 +23,7 @@ import { GUARDS, LocalGuards, type LocalGuardsOptions } from '../local-guards';
 import { LocalSwarm, type LocalMember } from '../local-swarm';
 import { addMember } from '../members/add-member';
 import { decideFirst, type FirstDecision } from '../members/first-decision';
-import { GuardListing } from '../members/guard-listing';
+import { listGuards } from '../members/guard-listing';
 import { memberPorts } from '../members/left-over';
 import { isHalted, statusesOf, type LocalMemberStatus } from '../members/member-status';
 import { MemberWatch } from '../members/member-watch';
@@ -170,15 +170,13 @@ export class Supervisor {
       throw thrown;
     }
     if (this.options.guards) {
-      const listing = this.createGuardListing(state, started.asked);
-      await Promise.race([listing.update(), aborted(signal)]);
+      await Promise.race([this.listGuards(state, started.asked), aborted(signal)]);
       if (signal.aborted) return EXIT.no;
       this.guards = await this.startGuards(state, httpPorts, {
         broker: this.broker,
         reaper: this.reaper,
-        inMemberTable: listing.isSupported,
+        inMemberTable: true,
       });
-      void listing.run(signal);
     }
     this.openControl(state, this.swarm, this.broker, this.reaper);
     this.publish(state, true);
@@ -303,18 +301,13 @@ export class Supervisor {
     });
   }
 
-  private createGuardListing(state: SwarmState, asked: LocalMember): GuardListing {
-    const takesPart = ({ nodeId }: LocalMember): boolean => this.watch?.takesPart(nodeId) === true;
-    return new GuardListing({
-      state,
-      token: this.host.token(),
-      url: () => (this.swarm?.members.find(takesPart) ?? asked).url,
-      onFailed: (name, reason) =>
-        this.host.output.event(
-          { event: 'guard_unlisted', name, reason },
-          `the ${name} cannot be added to the member table: ${reason}`,
-        ),
-    });
+  private listGuards(state: SwarmState, { url }: LocalMember): Promise<void> {
+    return listGuards({ state, url, token: this.host.token() }, (name, reason) =>
+      this.host.output.event(
+        { event: 'guard_unlisted', name, reason },
+        `the ${name} cannot be added to the member table: ${reason}`,
+      ),
+    );
   }
 
   /** Starts the guards. A guard that fails is reported, but does not stop the swarm. */

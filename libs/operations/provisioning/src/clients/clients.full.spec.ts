@@ -122,13 +122,6 @@ describe('a party that manages its clients', () => {
     expect(await grant('payer')).not.toHaveProperty('deferred');
   });
 
-  it('admits only clients with a token before protocol 4', async () => {
-    clients.admit.mockRejectedValue(new StateError('CHANGE_REFUSED', 'requires protocol 4'));
-    await expect(grant('payer', { terms: { role: 'reader' } })).rejects.toThrow('protocol 4');
-    await expect(grant('payer', { withToken: false })).rejects.toThrow('pass --with-token');
-    expect((await grant('payer')).deferred).toContain('protocol 4');
-  });
-
   it('fails without a quorum if its member runs from a copy of the directory', async () => {
     const remote = { ...sponsor(), store: undefined, folder: undefined };
     await expect(grantClient(remote, { name: 'payer', out: at('payer') })).rejects.toThrow('did not confirm');

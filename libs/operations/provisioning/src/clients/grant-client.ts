@@ -16,7 +16,7 @@ import { isProvisionedDir } from './open-sponsor';
 import { canWait, order, orderQueued } from './order-change';
 import { replacementOf } from './replaced-keys';
 import { type ClientResult, type Sponsor } from './sponsor';
-import { isUndecided, needsUpgrade } from './swarm-access';
+import { isUndecided } from './swarm-access';
 
 /** The options of `concordat client grant`. */
 export interface Grant {
@@ -59,8 +59,7 @@ export async function admit(
     await order(sponsor, admission);
     return { id };
   } catch (thrown) {
-    const hasToken = how.hasCredentials && how.only !== 'nkey';
-    if (canWait(sponsor, thrown) && (hasToken || !needsUpgrade(thrown))) return { id, deferred: messageOf(thrown) };
+    if (canWait(sponsor, thrown)) return { id, deferred: messageOf(thrown) };
     store?.discard(id, 'admit_client');
     store?.save(admission.name, earlier);
     throw thrown;
@@ -168,9 +167,7 @@ export async function grantClient(sponsor: Sponsor, grant: Grant): Promise<Clien
       : admitExisting(sponsor, admission, how, request.clientId));
   } catch (thrown) {
     rmSync(out, { recursive: true, force: true });
-    if (needsUpgrade(thrown) && folder !== undefined && terms === undefined)
-      throw new CliError(EXIT.no, 'CHANGE_REFUSED', `${messageOf(thrown)}. Until the upgrade, pass --with-token.`);
-    if (!isUndecided(thrown) || needsUpgrade(thrown)) throw thrown;
+    if (!isUndecided(thrown)) throw thrown;
     throw new CliError(
       EXIT.unreachable,
       'NO_QUORUM',

@@ -1,4 +1,4 @@
-import { createInvitation, type Invitation, nativeHash } from '@concordat/crypto';
+import { createInvitation, nativeHash } from '@concordat/crypto';
 import { equalBytes, swarmId } from '@concordat/protocol';
 import { type AdmittedClient } from '@concordat/shared-state';
 import { readMemberKey, usageError } from '@concordat/tooling';
@@ -7,7 +7,7 @@ import { hasCredentials } from '../party/credentials';
 import { currentClient } from './change-client';
 import { refuseDeviceName } from './person-keys';
 import { type Sponsor } from './sponsor';
-import { memberKeyFiles, needsUpgrade } from './swarm-access';
+import { memberKeyFiles } from './swarm-access';
 
 /** The options of `concordat client invite`. */
 export interface Invite {
@@ -58,22 +58,6 @@ async function currentKey({ party, swarm, memberDir }: Sponsor): Promise<Uint8Ar
   throw usageError(`${memberDir} has no key of a current member: add ${party} to the swarm, or pass another --dir.`);
 }
 
-/** Records the invitation in the swarm, so that it can be withdrawn. Returns undefined before protocol 5. */
-async function recordInvitation(
-  { party, swarm }: Sponsor,
-  person: string,
-): Promise<Pick<Invitation, 'person' | 'invitedAt'> | undefined> {
-  try {
-    return {
-      person,
-      invitedAt: await swarm.withClient(({ clients }, limits) => clients.invite(party, person, limits)),
-    };
-  } catch (thrown) {
-    if (needsUpgrade(thrown)) return undefined;
-    throw thrown;
-  }
-}
-
 /** Creates a link with which one person enrols one passkey (Spec §13.7). Looking up the name needs a quorum. */
 export async function inviteApprover(sponsor: Sponsor, invite: Invite): Promise<Invited> {
   const { origin = localOrigin(sponsor), expiresAtSeconds } = invite;
@@ -81,8 +65,12 @@ export async function inviteApprover(sponsor: Sponsor, invite: Invite): Promise<
     throw usageError(`${invite.name} is the party's own client: choose another name.`);
   const { name, last } = await freeName(sponsor, invite.name);
   const scope = { privateKey: await currentKey(sponsor), swarmId: swarmId(nativeHash, sponsor.genesis), origin };
-  const terms = (await recordInvitation(sponsor, invite.name)) ?? { invitedAt: last?.revision ?? 0 };
-  const token = createInvitation(scope, { name, ...terms, expiresAtSeconds });
+  // The swarm records the invitation, so that it can be withdrawn.
+  const person = invite.name;
+  const invitedAt = await sponsor.swarm.withClient(({ clients }, limits) =>
+    clients.invite(sponsor.party, person, limits),
+  );
+  const token = createInvitation(scope, { name, person, invitedAt, expiresAtSeconds });
   // With the record of the name's earlier key, `revoke` could report success without having found the passkey.
   sponsor.store?.save(name, undefined);
   return { name, isReused: last !== null, link: `${origin}/approve#invite=${token}` };

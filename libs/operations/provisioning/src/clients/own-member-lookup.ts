@@ -33,8 +33,6 @@ export async function lookUpAtOwnMember(folder: PartyFolder, ids: readonly strin
       return (clients as readonly (AdmittedClient | null)[]).filter((client) => client !== null);
     } catch (thrown) {
       const code = thrown instanceof CliError ? thrown.code : undefined;
-      // Before protocol 4, the state has no clients.
-      if (code === 'NOT_SUPPORTED') return [];
       if (code !== 'UNAUTHENTICATED' && code !== 'ACCESS_PENDING') throw thrown;
       failure = thrown;
     }

@@ -8,14 +8,13 @@ import { currentClient, revokeClient, revokeLocally } from './change-client';
 import { canWait } from './order-change';
 import { type KeyDirectory, keysOfPerson, type PersonKeys, personOf, refuseDeviceName } from './person-keys';
 import { type Sponsor } from './sponsor';
-import { needsUpgrade } from './swarm-access';
 
 /** What the removal of a person has ended. */
 export interface Removal {
   /** The names of the keys that this call has revoked. */
   readonly revoked: readonly string[];
-  /** False before protocol 5, in which invitations cannot be withdrawn. */
-  readonly hasWithdrawn: boolean;
+  /** Why the swarm has not executed the removal, if it has not. */
+  readonly deferred?: string;
 }
 
 const admittedNames = (keys: readonly AdmittedClient[]): string[] =>
@@ -54,7 +53,7 @@ async function withdrawAll(sponsor: Sponsor, person: string): Promise<boolean> {
   return results.includes(true);
 }
 
-/** Ends a person's open invitations, which needs a quorum and protocol 5. Returns the names of the keys that she keeps. */
+/** Ends a person's open invitations, which needs a quorum. Returns the names of the keys that she keeps. */
 export async function withdrawInvitations(sponsor: Sponsor, person: string): Promise<string[]> {
   refuseDeviceName(await currentClient(sponsor, checkName(person)), "to withdraw that person's invitations");
   const wasInvited = await withdrawAll(sponsor, person);
@@ -70,30 +69,24 @@ const namesToRevoke = ({ folder }: Sponsor, person: string, keys: readonly Admit
 async function removeInSwarm(sponsor: Sponsor, person: string): Promise<Removal> {
   const named = await currentClient(sponsor, person);
   refuseDeviceName(named, 'to remove that person, or run `concordat party revoke` for one key');
-  const wasInvited = await withdrawAll(sponsor, person).catch((thrown: unknown) => {
-    if (needsUpgrade(thrown)) return undefined;
-    throw thrown;
-  });
+  const wasInvited = await withdrawAll(sponsor, person);
   // The keys are read after the withdrawal, so that no device can enrol unnoticed.
   const { own: keys } = await readKeys(sponsor, person);
   const revoked = namesToRevoke(sponsor, person, keys);
-  const isKnown = wasInvited === true || (named !== null && personOf(named) === person);
+  const isKnown = wasInvited || (named !== null && personOf(named) === person);
   if (!isKnown && keys.length + revoked.length === 0) throw unknownPerson(sponsor, person);
   for (const name of revoked) {
     const { deferred } = await revokeClient(sponsor, name);
     if (deferred !== undefined) throw new CliError(EXIT.unreachable, 'UNREACHABLE', deferred);
   }
-  return { revoked, hasWithdrawn: wasInvited !== undefined };
+  return { revoked };
 }
 
 /**
  * Withdraws a person's invitations, and revokes all her keys. It can be repeated. Without a quorum, it revokes the keys
  * that the party's own member knows at that member, and returns the reason as `deferred`.
  */
-export async function removePerson(
-  sponsor: Sponsor,
-  person: string,
-): Promise<Removal & { readonly deferred?: string }> {
+export async function removePerson(sponsor: Sponsor, person: string): Promise<Removal> {
   const { party, folder, swarm } = sponsor;
   if (isAdmin(folder, checkName(person)))
     throw usageError(`${person} is the party's own client: run \`concordat client replace-key ${person}\`.`);
@@ -105,6 +98,6 @@ export async function removePerson(
     const revoked = namesToRevoke(sponsor, person, own);
     if (revoked.length === 0) throw thrown;
     for (const name of revoked) await revokeLocally(sponsor, name);
-    return { revoked, hasWithdrawn: false, deferred: messageOf(thrown) };
+    return { revoked, deferred: messageOf(thrown) };
   }
 }

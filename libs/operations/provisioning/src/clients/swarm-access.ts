@@ -41,17 +41,13 @@ interface Options {
   readonly timeoutMs: number;
 }
 
-/** Returns true if the swarm does not have the protocol for admitted clients yet. */
-export const needsUpgrade = (thrown: unknown): boolean =>
-  thrown instanceof StateError && thrown.code === 'CHANGE_REFUSED';
-
 /** Returns true if the swarm did not accept the signing key as the party's member. */
 export const isNoMember = (thrown: unknown): boolean =>
   thrown instanceof StateError && ['NOT_PERMITTED', 'NOT_ADMITTED'].includes(thrown.code);
 
 /** Returns true if a call failed without a signed refusal, so that the same request can still succeed. */
 export function isUndecided(thrown: unknown): boolean {
-  if (thrown instanceof StateError) return thrown.code === 'UNKNOWN_OUTCOME' || needsUpgrade(thrown);
+  if (thrown instanceof StateError) return thrown.code === 'UNKNOWN_OUTCOME';
   if (thrown instanceof CliError) return thrown.exitCode === EXIT.unreachable;
   return thrown instanceof SwarmError || thrown instanceof RefusedRequest;
 }

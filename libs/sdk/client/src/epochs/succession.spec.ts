@@ -1,11 +1,12 @@
 import { createSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
-import { type KeySigner } from '@concordat/guards';
+import { type KeySigner, signValue } from '@concordat/guards';
 import {
   checkpointDigest,
   Committee,
   createEpochTable,
   digest,
   Epochs,
+  genesisToJson,
   memberIndex,
   nodeId,
   sequence,
@@ -16,7 +17,7 @@ import {
   type Genesis,
 } from '@concordat/protocol';
 import { epochChainToJson } from './epoch-chain-format';
-import { certifiedState, signSuccession, type Succession } from './succession';
+import { certifiedState, claimed, type Succession, SUCCESSION_FORMAT } from './succession';
 import { verifySuccession, verifySuccessionText } from './verify-succession';
 import { EpochHistory } from '../testing/epoch-history';
 
@@ -57,7 +58,9 @@ function checkpoint(signers: readonly number[]): CheckpointCertificate {
 function succession(signers = [0, 1, 2], signer = operator, successor = next): Succession {
   const state = certifiedState(epochs, checkpoint(signers))!;
   const chain = epochChainToJson(epochs, oldId!, old.table.epoch, 16);
-  return signSuccession({ ...state, epochs: chain }, successor, primitives, signer);
+  const claim = claimed(state.checkpoint.sequence, state.checkpoint.state_digest, swarmId(nativeHash, successor));
+  const { key, signature } = signValue('succession', oldId!, claim, signer);
+  return { format: SUCCESSION_FORMAT, ...state, epochs: chain, successor: genesisToJson(successor), key, signature };
 }
 
 describe('a succession record (handover to a new swarm)', () => {

@@ -1,7 +1,6 @@
 import { signValue, type KeySigner, type Signed } from '@concordat/guards';
 import {
   genesisToJson,
-  swarmId,
   type CheckpointCertificate,
   type Digest,
   type Epoch,
@@ -9,11 +8,9 @@ import {
   type Genesis,
 } from '@concordat/protocol';
 import { checkpointToJson, type CheckpointJson } from '../decisions/checkpoint-format';
-import { checkSurplus } from '../options/check-options';
 import type { EpochChainJson } from './epoch-chain-format';
-import type { VerifierPrimitives } from '../verifier';
 
-/** The `format` field of a succession with one signature. */
+/** The `format` field of a succession with one signature, which releases up to 0.6.0 wrote. */
 export const SUCCESSION_FORMAT = 'concordat.succession.v1';
 /** The `format` field of a succession that several operators can sign. */
 export const JOINT_SUCCESSION_FORMAT = 'concordat.succession.v2';
@@ -86,21 +83,6 @@ export const claimed = (sequence: number, stateDigest: string, successor: Digest
   ...{ format: SUCCESSION_FORMAT, sequence },
   ...{ state_digest: stateDigest, successor },
 });
-
-/** Signs, with an operator's key, the statement that `successor` continues from the given certified state. */
-export function signSuccession(
-  { epochs, epoch, checkpoint }: CertifiedState & { readonly epochs: EpochChainJson },
-  successor: Genesis,
-  { hash }: Pick<VerifierPrimitives, 'hash'>,
-  operator: KeySigner,
-  ...surplus: []
-): Succession {
-  checkSurplus('signSuccession', surplus);
-  const claim = claimed(checkpoint.sequence, checkpoint.state_digest, swarmId(hash, successor));
-  const { key, signature } = signValue('succession', epochs.swarm_id as Digest, claim, operator);
-  const state = { epochs, epoch, checkpoint };
-  return { format: SUCCESSION_FORMAT, ...state, successor: genesisToJson(successor), key, signature };
-}
 
 /** Returns a succession without signatures. `certified` is null if the old swarm never had a stable checkpoint. */
 export const draftSuccession = (

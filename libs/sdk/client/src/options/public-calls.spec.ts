@@ -75,7 +75,7 @@ const CALLS = [
     ...{ connect: 0, requireApproval: [() => 1], withTicket: { all: 3 }, actionDigest: 0, askMembers: { all: 3 } },
     ...{ fileStore: { all: 1 }, postgresStore: { all: 1 }, sqliteStore: { all: 1 }, transactionStore: { all: 1 } },
     ...{ storedGrant: { all: 2 }, ticketLink: { all: 2 }, decisionText: { all: 1 }, changeRequest: { all: 2 } },
-    ...{ getSwarmSecurityStatus: { all: 1 }, signSuccession: { all: 4 } },
+    ...{ getSwarmSecurityStatus: { all: 1 } },
   }),
   ...callsOf('verify', () => verifiers, {
     ...{ verifyDecision: 3, verifyDecisionText: 3, verifyBallot: 3, verifyBallotText: 3, verifyBallotPaper: 3 },

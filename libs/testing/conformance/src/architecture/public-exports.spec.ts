@@ -9,7 +9,7 @@ const ROOT = `
   requireApproval withTicket actionDigest ticketLink
   fileStore sqliteStore postgresStore transactionStore storedGrant STALE_FENCE
   MemoryAppStore
-  admissionBytes POOL changeRequest signSuccession askMembers getSwarmSecurityStatus
+  admissionBytes POOL changeRequest askMembers getSwarmSecurityStatus
   SwarmError StateError EffectError RefusedRequest NotDecidedError
   UnreachableError NotSentError UnknownOutcomeError UnprovenError`;
 const VERIFY = `
