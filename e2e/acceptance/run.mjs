@@ -30,7 +30,7 @@ await withSetupErrors(async () => {
   ensureDependencies();
   ensureBuilt();
   exclusively(ensureNginx);
-  buildRelease(RELEASES.at(-1));
+  for (const release of RELEASES.slice(-2)) buildRelease(release);
   Object.assign(process.env, { NATS_SERVER_BIN: ensureNatsServer(), CHROMIUM_BIN: ensureChromium() });
 
   const here = (file) => join(import.meta.dirname, file);

@@ -46,6 +46,7 @@ const GROUP_OF_KIND = {
 const KUBERNETES_SUITES = [
   'e2e/acceptance/helm.spec.ts',
   'e2e/acceptance/helm-access.spec.ts',
+  'e2e/acceptance/helm-migration.spec.ts',
   'e2e/acceptance/helm-operations.spec.ts',
   'e2e/acceptance/helm-upgrade.spec.ts',
 ];

@@ -40,8 +40,8 @@ async function buildAgent(env, program) {
 }
 
 /**
- * Builds the images of an agent and, with `apps`, those of this checkout and of the newest release. Resolves with the
- * variables that select the base images.
+ * Builds the images of an agent and, with `apps`, those of this checkout and of the newest release. Kubernetes also
+ * gets those of the release before it, whose swarm is migrated. Resolves with the variables that select the base images.
  *
  * @param {{ agent: string, apps: boolean, kubernetes: boolean }} needs
  * @returns {Promise<Record<string, string>>}
@@ -54,9 +54,9 @@ export async function ensureImages({ agent, apps, kubernetes }) {
     const base = await makeBaseImages(engine.env);
     const env = { ...engine.env, ...base, CONCORDAT_REGISTRY: 'concordat' };
     const docker = (...args) => run('docker', args, { env });
-    const release = RELEASES.at(-1);
     await buildAgent(env, agent);
-    if (apps && !(await hasImage(env, `concordat/cli:${release.version}`))) await buildApps(env, buildRelease(release));
+    for (const release of apps ? RELEASES.slice(kubernetes ? -2 : -1) : [])
+      if (!(await hasImage(env, `concordat/cli:${release.version}`))) await buildApps(env, buildRelease(release));
     if (apps) await buildApps(env, ROOT);
     await docker('image', 'prune', '--force');
     if (kubernetes) {
