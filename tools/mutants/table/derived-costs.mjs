@@ -152,14 +152,9 @@ export const DERIVED_COSTS = [
   {
     name: 'cost-hook-loses-series',
     section: '15',
-    rule: "The hook finds a finished call after its rule's cost has changed.",
-    patches: [patch('agent-tools/hook/ticket-series', 'isDerived ? 0 : cost', 'cost')],
-    killers: [
-      test(
-        'agent-tools/hook/gate',
-        "denies a call that has run with the cost from its input, after the rule's cost was removed",
-      ),
-    ],
+    rule: "The hook finds an old key that omits the rule's cost.",
+    patches: [patch('client/old-keys/hook-series', 'isDerived ? 0 : cost', 'cost')],
+    killers: [test('agent-tools/hook/gate', 'denies an earlier run that has shrunk, and had the cost from its input')],
   },
   {
     name: 'short-keep-forgets-keys',

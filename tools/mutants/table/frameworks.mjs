@@ -45,13 +45,13 @@ export const FRAMEWORKS = [
     section: '15',
     rule: 'A resumed call that may have run does not run again.',
     patches: [patch(LOOKUP, 'all.find(hasStarted)', 'undefined')],
-    killers: [test(LOOKUP, 'does not repeat a resumed call whose history has changed since it ran (protocol 4)')],
+    killers: [test(LOOKUP, 'does not repeat a resumed call whose history has changed since it ran')],
   },
   {
     name: 'adapter-takes-unmarked-result',
     section: '15',
     rule: 'A new call with a reused id does not get a result that names no caller.',
-    patches: [patch(LOOKUP, 'pause?.ownsUnmarked === true', 'true')],
+    patches: [patch('client/old-keys/tool-calls', 'pause?.ownsUnmarked === true', 'true')],
     killers: [
       test(LOOKUP, 'gives a result of version 0.3.0 only to a resumed call, and runs a new call only with `repeat`'),
     ],

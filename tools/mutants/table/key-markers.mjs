@@ -85,14 +85,4 @@ export const KEY_MARKERS = [
     patch('client/tickets/file-pruning', 'if (end !== undefined)', 'if (false)'),
     test(UPKEEP, 'returns the stored result without a new ticket, and later only the outcome'),
   ),
-  mutant(
-    'proxy-reuses-its-first-key',
-    'A deliberate repeat gets a key that has no marker.',
-    patch(
-      'agent-tools/proxy/call-history',
-      '? (await this.lastBegun(identity.keyOf(first))) === undefined :',
-      '? true :',
-    ),
-    test('agent-tools/proxy/older-protocols', 'is a new action if the result was delivered'),
-  ),
 ];

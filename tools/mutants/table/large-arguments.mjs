@@ -100,10 +100,4 @@ export const LARGE_ARGUMENTS = [
       'let an agent approve a ticket with large, separately uploaded arguments only after the agent has read them in full',
     ),
   ),
-  mutant(
-    'input-previewed',
-    'The hook shortens an input only in a swarm that cannot store large arguments.',
-    patch('agent-tools/hook/ticket-series', '!isOlderSwarm || ', ''),
-    test('agent-tools/hook/gate', 'shows approvers a large input in full, and rejects an input above 1 MiB'),
-  ),
 ];

@@ -60,25 +60,10 @@ export const LASTING_ACTIONS = [
     ],
   },
   {
-    name: 'action-lists-after-upgrade',
-    section: '15',
-    rule: 'The first call after an upgrade does not rely on lists.',
-    patches: [
-      patch(
-        'client/actions/equal-tickets',
-        "if (!supports(tickets.loopParts.protocol(), 'equalSearch')) return equalAmong",
-        'if (true) return equalAmong',
-      ),
-    ],
-    killers: [
-      test('client/actions/partial-tickets', 'finds a hidden run if the swarm is upgraded just before the call starts'),
-    ],
-  },
-  {
     name: 'action-trusts-incomplete-index',
     section: '15',
     rule: 'A call lists tickets while members have not indexed them.',
-    patches: [patch('client/actions/equal-tickets', '!indexed || ', '')],
+    patches: [patch('client/old-keys/old-tickets', '!isIndexed || ', '')],
     killers: [test('client/actions/partial-tickets', 'lists the tickets that members have not indexed yet')],
   },
   {
@@ -106,18 +91,33 @@ export const LASTING_ACTIONS = [
     name: 'tool-version-gets-second-key',
     section: '15',
     rule: 'All versions of a tool share the key of a conversation.',
-    patches: [
-      patch(
-        'client/frameworks/call-lookup',
-        "supports(this.tickets.loopParts.protocol(), 'conversationKeys') ? prefix + ANY_TOOL : id",
-        'id',
-      ),
-    ],
+    patches: [patch('client/frameworks/call-lookup', 'keySuffix = prefix + ANY_TOOL', 'keySuffix = id')],
     killers: [
       test(
         'client/frameworks/call-lookup',
         "finds a conversation's run from another version of the tool after it has shrunk",
       ),
+    ],
+  },
+  {
+    name: 'tool-version-misses-old-key',
+    section: '15',
+    rule: "After a migration, a tool finds the key that another version used for the call's conversation.",
+    patches: [patch('client/old-keys/tool-calls', "mayHaveTicketsBefore(tickets, 'conversationKeys')", 'false')],
+    killers: [
+      test(
+        'client/frameworks/call-lookup',
+        "finds a conversation's run from before a migration, whose key names another version of the tool",
+      ),
+    ],
+  },
+  {
+    name: 'mcp-proxy-misses-old-keys',
+    section: '15',
+    rule: 'After a migration, a proxy finds the runs whose keys name another caller.',
+    patches: [patch('client/old-keys/proxy-keys', 'ofAction.test(key)', 'false')],
+    killers: [
+      test('agent-tools/proxy/old-keys', 'is blocked by a lost result, also with large arguments and another token'),
     ],
   },
   {
@@ -136,13 +136,7 @@ export const LASTING_ACTIONS = [
     name: 'hook-key-names-client',
     section: '15',
     rule: "The hook finds a session's calls with a new client.",
-    patches: [
-      patch(
-        'agent-tools/hook/ticket-series',
-        '[this.call.session_id, this.digest]))}/`;',
-        '[tickets.id, this.call.session_id, this.digest]))}/`;',
-      ),
-    ],
+    patches: [patch('agent-tools/hook/ticket-series', '[sessionId, digest]', '[tickets.id, sessionId, digest]')],
     killers: [test('agent-tools/hook/gate', 'denies a call that has run in the session, whatever has run since')],
   },
   {

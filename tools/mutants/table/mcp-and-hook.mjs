@@ -81,7 +81,7 @@ export const MCP_AND_HOOK = [
     killers: [
       test(
         'agent-tools/hook/gate',
-        'shows approvers a shortened large input under protocol version 2, but needs a new approval if the omitted part changes',
+        'uses the approval of a preview from protocol 2 once, and not if the omitted part has changed',
       ),
     ],
   },
@@ -103,12 +103,9 @@ export const MCP_AND_HOOK = [
     name: 'hook-repeats-after-new-cost',
     section: '15',
     rule: "A new cost or key of the hook does not let a session's call run again.",
-    patches: [patch('agent-tools/hook/ticket-series', 'this.prefixFor(requester, each)', 'shared')],
+    patches: [patch('client/old-keys/hook-series', 'key.startsWith(this.prefixFor(requester, each))', 'false')],
     killers: [
-      test(
-        'agent-tools/hook/gate',
-        'denies a call that has run in this session, although the hook now has a higher cost',
-      ),
+      test('agent-tools/hook/gate', 'denies an earlier run of this session, although the hook now has a higher cost'),
     ],
   },
   {

@@ -107,8 +107,8 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-other-credentials',
     section: '15',
     rule: 'An approval for a named server is valid for one set of credentials.',
-    patches: [patch('agent-tools/proxy/call-identity', 'OLD_NONCE.test(nonce)', 'true')],
-    killers: [test('agent-tools/proxy/older-protocols', 'does not use the approval of the first call')],
+    patches: [patch('client/old-keys/proxy-keys', 'OLD_NONCE.test(nonce)', 'true')],
+    killers: [test('agent-tools/proxy/old-keys', 'does not use its approval with other credentials')],
   },
   {
     name: 'mcp-proxy-restart-runs-again',

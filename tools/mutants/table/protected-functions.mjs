@@ -269,7 +269,7 @@ export const PROTECTED_FUNCTIONS = [
     name: 'action-repeats-array-call',
     section: '15',
     rule: 'A call that ran from an array method does not run again after its correction.',
-    patches: [patch('client/approvals/describe-call', 'checkNotRunByAccident(fn, runs)', 'runs')],
+    patches: [patch('client/old-keys/array-calls', 'checkNotRunByAccident(fn, runs)', 'runs')],
     killers: [
       test(
         'client/approvals/require-approval',

@@ -1,4 +1,4 @@
-import { actionDigest, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
+import { actionDigest, type PolicyTerms, type SwarmClient, type Ticket, type TicketAction } from '@concordat/client';
 import { seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { LoneMember } from '@concordat/tooling/testing';
 import { sha256 } from '@concordat/tooling';
@@ -180,22 +180,78 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     ['a new key', retryWithNewKey],
   ];
 
-  // Before protocol 5, ticket keys depend on the client and the cost.
-  describe.each([4, 5])('in protocol %i', (protocol) => {
-    beforeEach(() => found(protocol));
+  it.each(RETRIES)('denies a call that has run in this session, although the hook now has %s', async (_, retry) => {
+    await setPolicy({ rule: 0 });
+    const { ticket } = await before(callOf('Pay'));
+    await hook.tickets.finish(ticket!, { outcome: 'done' });
+    expect(await retry()).toMatchObject({ decision: 'deny', ticket });
+  });
 
-    it("denies a call that has run with the cost from its input, after the rule's cost was removed", async () => {
-      await setPolicy({ rule: 0, cost_from: '/input/cents' });
-      const { ticket } = await before(callOf('Pay', { cents: 3 }));
-      await hook.tickets.finish(ticket!, { outcome: 'done' });
-      expect(await before(callOf('Pay', { cents: 3 }), costing(undefined))).toMatchObject({ decision: 'deny', ticket });
+  describe('after the migration of a swarm whose ticket keys depended on the client and the cost', () => {
+    const actionOf = (tool: string, input: object, resource?: string) => ({
+      ...{ kind: 'act', resource },
+      arguments: { tool, cwd: '/repo', input },
+    });
+    const oldPrefix = (action: TicketAction, cost: number): string =>
+      `hook/${sha256(JSON.stringify([hook.tickets.id, 's', actionDigest(action), cost]))}`;
+
+    async function granted(action: TicketAction, key: string, costMax = 0): Promise<number> {
+      return (await approver.tickets.vote(await hook.tickets.request({ ...action, key, costMax }), true)).id;
+    }
+
+    async function ran(action: TicketAction, key: string, costMax = 0): Promise<number> {
+      const id = await granted(action, key, costMax);
+      await hook.tickets.start(id, { ...action, store: 'old' });
+      return (await hook.tickets.finish(id, { outcome: 'done' })).id;
+    }
+
+    it.each(RETRIES)('denies an earlier run of this session, although the hook now has %s', async (_, retry) => {
+      await found(4);
+      const action = actionOf('Pay', {}, 'bank');
+      const ticket = await ran(action, `${oldPrefix(action, 5)}/0`, 5);
+      member.migrate();
+      expect(await retry()).toMatchObject({ decision: 'deny', ticket });
     });
 
-    it.each(RETRIES)('denies a call that has run in this session, although the hook now has %s', async (_, retry) => {
-      await setPolicy({ rule: 0 });
-      const { ticket } = await before(callOf('Pay'));
-      await hook.tickets.finish(ticket!, { outcome: 'done' });
-      expect(await retry()).toMatchObject({ decision: 'deny', ticket });
+    it.each([
+      ['its rule', {}, 5],
+      ['its input', { cost_from: '/input/cents' }, 0],
+    ])('denies an earlier run that has shrunk, and had the cost from %s', async (_, terms, cost) => {
+      await found(4);
+      await setPolicy(terms);
+      const action = actionOf('Pay', { cents: 3 }, 'bank');
+      const ticket = await ran(action, `${oldPrefix(action, cost)}/0`, 5);
+      member.migrate();
+      member.advance(1);
+      member.shrink();
+      expect(await before(callOf('Pay', { cents: 3 }))).toMatchObject({ decision: 'deny', ticket });
+    });
+
+    it('uses the approval in a series whose first tickets are no longer stored, and asks again for a repeat', async () => {
+      await found(3);
+      const input = { command: 'git push' };
+      const action = actionOf('Bash', input);
+      const ticket = await granted(action, `${oldPrefix(action, 0)}/7`);
+      member.migrate();
+      expect(await before(callOf('Bash', input))).toMatchObject({ decision: 'allow', ticket });
+      await hook.tickets.finish(ticket, { outcome: 'done' });
+      expect(await before(callOf('Bash', input))).toMatchObject({ decision: 'wait' });
+    });
+
+    it('uses the approval of a preview from protocol 2 once, and not if the omitted part has changed', async () => {
+      await found(2);
+      const write = (middle: string) => ({ content: `${'a'.repeat(9000)}${middle}${'z'.repeat(9000)}` });
+      const text = JSON.stringify(write('x'));
+      const summary = { tool: 'Write', cwd: '/repo', input_sha256: sha256(text), input_bytes: text.length };
+      const shown = { content: `${'a'.repeat(2048)}[13905 characters left out]${'z'.repeat(2048)}` };
+      const preview = { kind: 'act', resource: 'bank', arguments: { ...summary, input_preview: shown } };
+      const ticket = await granted(preview, `${oldPrefix(preview, 5)}/0`, 5);
+      member.migrate();
+      expect(await before(callOf('Write', write('y')))).toMatchObject({ decision: 'wait' });
+      const call = callOf('Write', write('x'));
+      expect(await before(call)).toMatchObject({ decision: 'allow', ticket });
+      await gateOf().after(call, 'PostToolUse');
+      expect(await before(callOf('Write', write('x')), costing(6))).toMatchObject({ decision: 'deny', ticket });
     });
   });
 
@@ -243,18 +299,6 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
     await approver.tickets.vote(await newest(), true);
     await before(callOf('Pay'), costing(cost));
     expect((await tickets()).map(({ state }) => state)).toEqual(states);
-  });
-
-  it('continues a series with the keys of version 0.3.0 whose first tickets are no longer stored', async () => {
-    await found(3);
-    const input = { command: 'git push' };
-    const action = { kind: 'act', arguments: { tool: 'Bash', cwd: '/repo', input } };
-    const prefix = `hook/${sha256(JSON.stringify([hook.tickets.id, 's', actionDigest(action), 0]))}`;
-    const { id } = await approver.tickets.vote(await hook.tickets.request({ ...action, key: `${prefix}/7` }), true);
-    expect(await before(callOf('Bash', input))).toMatchObject({ decision: 'allow', ticket: id });
-    await hook.tickets.finish(id, { outcome: 'done' });
-    await before(callOf('Bash', input));
-    expect((await newest()).key).toBe(`${prefix}/8`);
   });
 
   it('finds the ticket of an unchanged call behind the 100 latest tickets of its kind', async () => {
@@ -412,34 +456,6 @@ describe("the hook that checks an AI agent's tool calls for approval", () => {
       ticket: { state: 'done' },
     });
     await expect(before(callOf('Write', { content: 'x'.repeat(1024 * 1024) }))).rejects.toThrow('1 MiB');
-  });
-
-  it('rejects a tool input whose preview for approvers would exceed 16 KiB, if the cluster runs protocol version 2', async () => {
-    await found(2);
-    const fields = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`a${at}`, 'x'.repeat(1100)]));
-    await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow(
-      /16 KiB.*`concordat member upgrade`/,
-    );
-  });
-
-  it('shows approvers a shortened large input under protocol version 2, but needs a new approval if the omitted part changes', async () => {
-    await found(2);
-    const write = (middle: string) => ({
-      content: `A${'😀'.repeat(9000)}${middle}${'\0'.repeat(9000)}Z`,
-      file_path: 'a',
-    });
-    await before(callOf('Write', write('x')));
-    const ticket = await newest();
-    expect(JSON.parse(ticket.arguments!)).toMatchObject({
-      input_sha256: sha256(JSON.stringify(write('x'))),
-      input_preview: {
-        file_path: 'a',
-        content: expect.stringMatching(/^A😀.*\[\d+ characters left out\].*Z$/su) as string,
-      },
-    });
-    await approver.tickets.vote(ticket, true);
-    expect(await before(callOf('Write', write('y')))).toMatchObject({ decision: 'wait' });
-    expect(await before(callOf('Write', write('x')))).toMatchObject({ decision: 'allow' });
   });
 });
 

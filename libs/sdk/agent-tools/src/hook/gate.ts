@@ -117,9 +117,9 @@ export class Gate {
       },
     };
     try {
-      const { ticket, repeated } = await new TicketSeries(tickets, call, terms).withCall(limits, (described) =>
-        runAction(tickets, described, startExecutor(this.swarm, tickets, described.request, attempt), options),
-      );
+      const described = await new TicketSeries(tickets, call, terms).actionCall(limits);
+      const executor = startExecutor(this.swarm, tickets, described.request, attempt);
+      const { ticket, repeated } = await runAction(tickets, described, executor, options);
       if (repeated) return await linked(verdicts.refusal(ticket), ticket);
       this.started.set(attempt, ticket.id);
       dropOldest(this.started, STARTS_REMEMBERED_MAX);

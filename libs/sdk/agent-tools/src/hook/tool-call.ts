@@ -46,7 +46,7 @@ function cut(text: string, length: number): string {
 export interface CallActions {
   /** The action with the whole input. */
   readonly whole: TicketAction;
-  /** For a swarm of protocol 2, which cannot store a large input: the action with the input's digest and a preview. */
+  /** A large input's digest and a preview. The call's ticket keys derive from it, and a ticket of protocol 2 approves it. */
   readonly preview?: TicketAction;
 }
 

@@ -98,9 +98,7 @@ export class Verdicts {
 
   private async busy(ticket: Ticket, { message, params }: StateError, options: CallOptions): Promise<Verdict> {
     const { tickets } = this;
-    // Before protocol 4, only the message names the ticket that uses the resource.
-    const holderId = Number(params?.['ticket'] ?? /\d+/.exec(message)?.[0]);
-    const holder = await tickets.get(holderId, options).catch(() => undefined);
+    const holder = await tickets.get(Number(params?.['ticket']), options).catch(() => undefined);
     const mayBeStuck = holder?.state === 'unsure' || (holder?.state === 'started' && holder.executor === tickets.id);
     const text = `is granted, but ${message}. Nothing has run. Repeat exactly this call later.`;
     return verdictFor(ticket, 'wait', mayBeStuck ? `${text} ${this.settleInstructions(holder)}` : text);

@@ -1,15 +1,15 @@
-import { randomBytes } from 'node:crypto';
 import { type CallOptions, StateError, type SwarmTickets, type Ticket } from '@concordat/client';
 import {
   type ActionCall,
   equalTickets,
+  findFirstTicket,
+  firstRecordOf,
   hasRun,
-  isUnused,
   lastBegunId,
-  latestTickets,
+  listCallersTickets,
   newestFirst,
 } from '@concordat/client/internal';
-import { getOrInsert, supports } from '@concordat/protocol';
+import { getOrInsert } from '@concordat/protocol';
 import { type CallIdentity } from './call-identity';
 import { type CallRecords, recordIn } from './call-records';
 import { Deliveries } from './deliveries';
@@ -27,8 +27,6 @@ export class EqualRunError extends StateError {
 export class CallHistory {
   readonly store: ProxyStore;
   readonly deliveries: Deliveries;
-  /** True if the swarm may have tickets whose keys name their caller. */
-  private readonly hasCallersKeys: boolean;
 
   constructor(
     private readonly tickets: SwarmTickets,
@@ -38,7 +36,6 @@ export class CallHistory {
   ) {
     this.store = records.store;
     this.deliveries = new Deliveries(records, identity, (key) => this.lastBegun(key));
-    this.hasCallersKeys = !supports(tickets.loopParts.firstProtocol, 'callerlessKeys');
   }
 
   /** Returns the call's record, which names its ticket key. Creates the record if the store has none. */
@@ -73,19 +70,16 @@ export class CallHistory {
 
   /** Returns the action's tickets that a search by arguments misses, because those name another server or are large. */
   private async findEqual(): Promise<Ticket[]> {
-    const { request, actionName } = this.identity;
-    const latest = this.hasCallersKeys ? await latestTickets(this.tickets, request.kind, this.options) : [];
-    const listed = latest.filter(({ key }) => recordIn(key)?.nonce.startsWith(actionName) === true);
+    const listed = await listCallersTickets(this.tickets, this.identity, this.options);
     return [...listed, ...(await this.findByKeys()).tickets].filter(mayRun);
   }
 
-  /** Reads the runs that the store has noted, and from protocol 5 on the action's series of keys. */
-  private async findByKeys(): Promise<{ readonly tickets: readonly Ticket[]; readonly free?: Claim }> {
+  /** Reads the runs that the store has noted, and the action's series of keys. */
+  private async findByKeys(): Promise<{ readonly tickets: readonly Ticket[]; readonly free: Claim }> {
     const reads = new Map<string, Promise<Ticket | null>>();
     const find = (key: string): Promise<Ticket | null> => getOrInsert(reads, key, () => this.find(key));
     const keys = await this.deliveries.runKeys();
     const noted = (await Promise.all(keys.map(find))).filter((ticket) => ticket !== null);
-    if (!supports(this.tickets.loopParts.protocol(), 'equalSearch')) return { tickets: noted };
     const series = await readSeries(
       (turn) => find(sharedKey(this.identity.actionName, turn)),
       turnIn(keys[0] ?? '') ?? 0,
@@ -93,16 +87,12 @@ export class CallHistory {
     return { ...series, tickets: [...noted, ...series.tickets] };
   }
 
-  /**
-   * Continues the caller's newest ticket, after an empty disk or a changed cost, or begins a new action. Before protocol
-   * 5, each nonce starts with the action's name, by which other callers recognise the ticket.
-   */
+  /** Continues the caller's newest ticket, after an empty disk or a changed cost, or begins a new action. */
   private async chooseRecord(): Promise<RecordId> {
     const { tickets, identity } = this;
-    const first = identity.firstRecord;
     const [firstTicket, equal] = await Promise.all([
-      this.hasCallersKeys ? this.find(identity.keyOf(first)) : null,
-      equalTickets(tickets, identity.callWith(first), this.options),
+      findFirstTicket(tickets, identity, this.options),
+      equalTickets(tickets, identity.callWith(firstRecordOf(identity)), this.options),
     ]);
     const { tickets: byKeys, free } = await this.findByKeys();
     const newest = newestFirst([...(firstTicket === null ? [] : [firstTicket]), ...equal, ...byKeys]).find(
@@ -110,16 +100,12 @@ export class CallHistory {
     );
     if (newest !== undefined && (!hasRun(newest) || (await this.deliveries.isInDoubt(newest, true))))
       return this.recordFor(newest);
-    if (free !== undefined) return this.recordWith(free);
-    // The store remembers the first action for longer than the swarm. It has no record, so its result was delivered.
-    if (firstTicket === null ? (await this.lastBegun(identity.keyOf(first))) === undefined : isUnused(firstTicket))
-      return first;
-    return { ...first, nonce: first.nonce + randomBytes(12).toString('hex') };
+    return this.recordWith(free);
   }
 
   private async recordFor({ id, key }: Ticket): Promise<RecordId> {
     const turn = turnIn(key);
-    return turn === undefined ? (recordIn(key) ?? this.identity.firstRecord) : this.recordWith({ turn }, id);
+    return turn === undefined ? (recordIn(key) ?? firstRecordOf(this.identity)) : this.recordWith({ turn }, id);
   }
 
   /** `ticket` is the id of the caller's own ticket under the key, if it has one. */

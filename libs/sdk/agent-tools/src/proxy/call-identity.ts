@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { actionDigest, type Ticket } from '@concordat/client';
-import { type ActionCall, hasRun } from '@concordat/client/internal';
+import { type ActionCall, hasOldNonce, hasRun } from '@concordat/client/internal';
 import { callerIdOf } from '@concordat/shared-state';
 import { sha256 } from '@concordat/tooling';
 import { recordIn } from './call-records';
@@ -19,9 +19,6 @@ export interface ServerDescription {
   /** The environment variables with credentials, of a server with a name. Version 0.3.0 ignored them. */
   readonly credentials?: string;
 }
-
-/** Only version 0.3.0 creates nonces of this form. */
-const OLD_NONCE = /^[0-9a-f]{16}$/;
 
 export const shortHash = (...parts: readonly unknown[]): string => sha256(JSON.stringify(parts)).slice(0, 32);
 
@@ -60,11 +57,6 @@ export class CallIdentity {
     this.names = [...new Set([this.oldNameAt(cost ?? 0), this.name])];
   }
 
-  /** Before protocol 5, the first action has a fixed nonce, so that replicas with separate stores request one ticket. */
-  get firstRecord(): RecordId {
-    return { name: this.name, nonce: this.actionName };
-  }
-
   keyOf({ name, nonce }: RecordId): string {
     const claim = claimIn(nonce);
     return claim === undefined ? `mcp/${name}/${nonce}` : sharedKey(this.actionName, claim.turn);
@@ -81,8 +73,8 @@ export class CallIdentity {
   }
 
   /** Returns true if this caller has made the record for this call. `cost` is that of the rule at the time. */
-  owns({ name, nonce }: RecordId, cost = this.request.costMax ?? 0): boolean {
-    return name === this.name || (OLD_NONCE.test(nonce) && name === this.oldNameAt(cost));
+  owns(record: RecordId, cost = this.request.costMax ?? 0): boolean {
+    return record.name === this.name || (hasOldNonce(record) && record.name === this.oldNameAt(cost));
   }
 
   ownsTicket(ticket: Ticket): boolean {

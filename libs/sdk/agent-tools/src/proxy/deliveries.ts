@@ -1,5 +1,5 @@
 import { type Ticket } from '@concordat/client';
-import { hasRun } from '@concordat/client/internal';
+import { firstRecordOf, hasRun } from '@concordat/client/internal';
 import { type CallIdentity, shortHash } from './call-identity';
 import { type CallRecord, type CallRecords, recordIn } from './call-records';
 import { type ProxyStore, type RecordId } from './proxy-store';
@@ -31,12 +31,13 @@ export class Deliveries {
   /** Returns the key of the action's last run in this store, and then those of earlier runs that may be undelivered. */
   async runKeys(): Promise<string[]> {
     const { store, identity } = this;
+    // Version 0.3.0 noted the key and the ticket's id under another name.
     const last =
       (await store.note(identity.actionName)) || (await store.note(identity.oldCallName())).replace(/\/\d+$/, '');
     return last === '' ? [] : [last, ...(await store.note(this.lostName)).split(',').filter(Boolean)];
   }
 
-  async markRun({ id, key }: Ticket): Promise<void> {
+  async markRun({ key }: Ticket): Promise<void> {
     const { store, identity } = this;
     const earlier = await this.runKeys();
     const lost = new Set<string>();
@@ -44,8 +45,6 @@ export class Deliveries {
     if (lost.size > 0 || earlier.length > 1) await store.setNote(this.lostName, [...lost].join());
     const record = runRecord(key);
     if (record !== undefined && turnIn(key) !== undefined) await store.add(record);
-    // A proxy of version 0.3.0 on this store may give the record another name, and then finds it through this note.
-    else await store.setNote(identity.oldCallName(), `${key}/${id}`);
     await store.setNote(identity.actionName, key);
     await store.setNote(identity.fingerprint, key);
   }
@@ -85,7 +84,7 @@ export class Deliveries {
   private async ranHere({ id, key, store, partial }: Ticket): Promise<boolean> {
     const { identity } = this;
     if (partial === undefined) return store === this.store.results.id;
-    if (key === '') return (await this.lastBegun(identity.keyOf(identity.firstRecord))) !== undefined;
+    if (key === '') return (await this.lastBegun(identity.keyOf(firstRecordOf(identity)))) !== undefined;
     return (await this.lastBegun(key)) === id || (await this.runKeys())[0] === key;
   }
 }

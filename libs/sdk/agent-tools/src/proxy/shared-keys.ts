@@ -2,7 +2,7 @@ import { type Ticket } from '@concordat/client';
 import { hasRun, isUnfinished, isUnstarted } from '@concordat/client/internal';
 import { lastTurn, type Turn } from '../key-series';
 
-// From protocol 5 on, all callers of an action take their ticket keys from one series. A proxy with a new key, new
+// All callers of an action take their ticket keys from one series. A proxy with a new key, new
 // credentials and an empty store then finds the earlier runs by their keys, also if they have shrunk or are hidden.
 
 /** The part of a call's record that names a key of the series. */

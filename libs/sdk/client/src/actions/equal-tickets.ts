@@ -1,11 +1,11 @@
-import { supports } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
+import { unsearchedTickets } from '../old-keys/old-tickets';
 import type { CallOptions } from '../state/types';
 import { actionDigest } from '../tickets/action-digest';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { EqualTickets, TicketAction } from '../tickets/types';
 import type { ActionCall } from './action-call';
-import { equalAmong, latestTickets, listCandidates } from './listed-tickets';
+import { equalAmong } from './equal-among';
 import { readShared } from './shared-reads';
 import { newestFirst } from './ticket-states';
 import { acceptedPointers } from './tolerance';
@@ -24,24 +24,16 @@ function search(tickets: SwarmTickets, call: ActionCall, options: CallOptions, o
   return readShared(tickets, [actionDigest(request), comparison], options, (limits) => read(request, limits));
 }
 
-/** Returns the result of the members' search, or that of lists in older protocols. */
-async function searchOrList(
+/** Returns the result of the members' search. Before a new ticket, it adds the equal tickets that the search may miss. */
+async function searchAndList(
   tickets: SwarmTickets,
   call: ActionCall,
   options: CallOptions,
   own?: Ticket,
 ): Promise<readonly Ticket[]> {
-  if (!supports(tickets.loopParts.protocol(), 'equalSearch')) {
-    const listed = await listCandidates(tickets, call, options, own === undefined);
-    // The responses name the current protocol, so the first call after an upgrade does not rely on lists.
-    if (!supports(tickets.loopParts.protocol(), 'equalSearch')) return equalAmong(listed, tickets, call, options);
-  }
   const { tickets: found, indexed } = await search(tickets, call, options, own);
-  const feature = call.checksRunsBefore;
-  const hasOlderRuns = !indexed || (feature !== undefined && !supports(tickets.loopParts.firstProtocol, feature));
-  if (own !== undefined || call.keyedBy === 'user' || !hasOlderRuns) return found;
-  const latest = await latestTickets(tickets, call.request.kind, options);
-  return [...found, ...(await equalAmong(latest, tickets, call, options))];
+  const listed = own === undefined ? await unsearchedTickets(tickets, call, indexed, options) : [];
+  return listed.length === 0 ? found : [...found, ...(await equalAmong(listed, tickets, call, options))];
 }
 
 /** With keys of their own, users declare that equal calls are different actions. */
@@ -53,12 +45,9 @@ async function equalDespiteKey(
 ): Promise<readonly Ticket[]> {
   const { request } = call;
   const key = defaultKey(request);
-  const found = own === undefined ? await searchOrList(tickets, call, options) : [];
+  const found = own === undefined ? (await search(tickets, call, options)).tickets : [];
   // The result of a search shows the default key's ticket, unless that is partial.
-  const showsKeys =
-    own === undefined &&
-    supports(tickets.loopParts.protocol(), 'equalSearch') &&
-    found.every((each) => each.partial === undefined);
+  const showsKeys = own === undefined && found.every((each) => each.partial === undefined);
   const byDefault = showsKeys ? null : await tickets.find(request.kind, key, { ...options, action: request });
   return [
     ...found.filter((each) => each.state === 'unsure' || each.key === key),
@@ -77,6 +66,6 @@ export async function equalTickets(
   options: CallOptions,
   own?: Ticket,
 ): Promise<Ticket[]> {
-  const read = call.keyedBy === 'user' ? equalDespiteKey : searchOrList;
+  const read = call.keyedBy === 'user' ? equalDespiteKey : searchAndList;
   return newestFirst(await read(tickets, call, options, own)).filter(({ id }) => id !== own?.id);
 }

@@ -15,7 +15,7 @@ export interface LoopParts {
   readonly keysOf: KeyLookup;
   /** The default store, if the swarm provides one. */
   readonly store?: TicketStore | undefined;
-  /** The oldest protocol under which a ticket of this swarm may have been requested. */
+  /** The oldest protocol under which a ticket of this swarm may have been requested. Only `old-keys/` reads it. */
   readonly firstProtocol: number;
   /** Returns the protocol of the newest verified epoch. Every response updates it. */
   readonly protocol: () => number;

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
 import type { RequireApprovalOptions } from '../approvals/approval-options';
 import { requireApproval } from '../approvals/require-approval';
+import { LATEST_MAX } from '../old-keys/old-tickets';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { ApprovalScene } from '../testing/approval-scene';
 import { linkOfProtocol } from '../testing/state-link';
@@ -10,7 +11,6 @@ import { type Payment, PAYMENT, unavailable } from '../testing/ticket-scene';
 import { fileStore } from '../tickets/file-store';
 import { EffectError } from '../tickets/ticket-store';
 import { withTicket } from '../tickets/with-ticket';
-import { LATEST_MAX } from './listed-tickets';
 
 type Options = RequireApprovalOptions<[Payment]>;
 const ACTION = { kind: 'pay', arguments: PAYMENT, costMax: 0 };
@@ -185,24 +185,31 @@ describe('the search for equal actions', () => {
   });
 
   it('lists the tickets that members have not indexed yet', async () => {
-    begin(linkOfProtocol(4, 5));
-    const { ticket } = await pay();
+    begin(linkOfProtocol(4, 6));
+    const ticket = await swarm.tickets.finish((await started()).id, { outcome: 'done' });
     scene.link.upgrade();
     expect(await swarm.tickets.equal(ACTION)).toMatchObject({ indexed: false, tickets: [] });
     expect((await pay(DEFAULT_KEY)).ticket.purpose).toContain(`ticket ${ticket.id}, done`);
   });
 
-  it('finds a hidden run if the swarm is upgraded just before the call starts', async () => {
-    begin(linkOfProtocol(4, 5));
+  it('finds a hidden run that started before a migration', async () => {
+    begin(linkOfProtocol(4, 6));
     await started('other');
     changeClient();
-    const { tickets } = swarm;
-    const list = tickets.list.bind(tickets);
-    await requireApproval(effect, { ...base(), ...DEFAULT_KEY }).request(PAYMENT);
-    jest.spyOn(tickets, 'list').mockImplementationOnce((...question) => {
-      scene.link.upgrade();
-      return list(...question);
-    });
+    scene.link.upgrade();
     await expect(pay({ ...DEFAULT_KEY, ...NO_VOTE })).rejects.toMatchObject({ code: 'STILL_RUNNING' });
   });
+
+  it.each([2, 3, 4])(
+    'does not repeat an action that ran under protocol %i, also after it has shrunk',
+    async (protocol) => {
+      begin(linkOfProtocol(protocol, 6));
+      await swarm.tickets.finish((await started()).id, { outcome: 'done' });
+      scene.link.upgrade();
+      expect(await pay()).toMatchObject({ repeated: true });
+      scene.shrink();
+      expect(await pay()).toMatchObject({ repeated: true, ticket: { partial: 'shrunk' } });
+      expect(effect).not.toHaveBeenCalled();
+    },
+  );
 });

@@ -3,14 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Ticket } from '@concordat/shared-state';
 import type { StateError } from '../state/state-error';
+import { LATEST_MAX } from '../old-keys/old-tickets';
 import { OPTIONS } from '../options/option-table';
 import { ApprovalScene } from '../testing/approval-scene';
-import { linkOfProtocol } from '../testing/state-link';
 import { PAYMENT } from '../testing/ticket-scene';
 import { fileStore } from '../tickets/file-store';
 import type { TicketRequest } from '../tickets/types';
 import type { ActionCall, ActionOptions } from './action-call';
-import { LATEST_MAX } from './listed-tickets';
 import { runAction } from './run-action';
 import { storeExecutor } from './store-executor';
 
@@ -87,9 +86,7 @@ describe('a call whose key has the ticket of another caller', () => {
   });
 });
 
-describe.each([4, 5])('an equal action under another key in protocol %d', (protocol) => {
-  beforeEach(() => void (scene = new ApprovalScene(linkOfProtocol(protocol))));
-
+describe('an equal action under another key', () => {
   it('blocks a call while it is unsure, however many tickets have followed', async () => {
     const { id } = await unsure();
     for (let index = 0; index < LATEST_MAX; index++)

@@ -1,11 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Ticket } from '@concordat/shared-state';
-import { StateError } from '../state/state-error';
 
 // An array method passes an index to its callback. As part of an action, the index would let a retry with another array
 // run the action again.
 
-type AnyFunction = (...args: never) => unknown;
+export type AnyFunction = (...args: never) => unknown;
 
 /** Matches the start of a function that has one parameter. `length` does not count optional and rest parameters. */
 const ONE_PARAMETER = /^[\s\w$]*\(\s*([\w$]+|\{[^{}()]*\})\s*\)|^(async\s+)?[\w$]+\s*=>/;
@@ -18,7 +16,7 @@ function isFromArrayMethod(args: readonly unknown[]): boolean {
   );
 }
 
-const hasUndeclaredArray = (fn: AnyFunction, args: readonly unknown[]): boolean =>
+export const hasUndeclaredArray = (fn: AnyFunction, args: readonly unknown[]): boolean =>
   args.length > fn.length && isFromArrayMethod(args);
 
 /** A larger number, such as the current time, is a deliberate way to make a call a new action. */
@@ -26,7 +24,7 @@ const INDEX_MAX = 1_000_000;
 const isIndex = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < INDEX_MAX;
 
 /** Returns true for an element and an index that the function cannot read, as `Array.from` passes them. */
-const hasUnreadIndex = (fn: AnyFunction, args: readonly unknown[]): boolean =>
+export const hasUnreadIndex = (fn: AnyFunction, args: readonly unknown[]): boolean =>
   args.length === 2 && isIndex(args[1]) && ONE_PARAMETER.test(String(fn)) && !/\barguments\b/.test(String(fn));
 
 /** Throws a TypeError for arguments from an array method. An index alone may be meant for an option. */
@@ -35,16 +33,5 @@ export function checkIntended(kind: string, fn: AnyFunction, args: readonly unkn
     throw new TypeError(
       `${kind} received an index from an array method, so a retry would not be recognised: ` +
         'pass only the element, as in items.map((item) => protectedFunction(item))',
-    );
-}
-
-/** Throws `KEY_REUSED` if version 0.3.0 ran an equal action from an array method. The corrected call is its retry. */
-export function checkNotRunByAccident(fn: AnyFunction, [ticket]: readonly Ticket[]): void {
-  const args: unknown = JSON.parse(ticket?.arguments ?? 'null');
-  if (ticket !== undefined && Array.isArray(args) && (hasUndeclaredArray(fn, args) || hasUnreadIndex(fn, args)))
-    throw new StateError(
-      'KEY_REUSED',
-      `an array method has made this call before, and its ticket ${ticket.id} is ${ticket.state}. This call did not run: to run it again, set the option \`key\``,
-      { ticket },
     );
 }

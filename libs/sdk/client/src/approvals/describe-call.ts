@@ -2,9 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { isRecord } from '@concordat/protocol';
 import type { ActionCall } from '../actions/action-call';
 import { defaultKey } from '../actions/equal-tickets';
+import { arrayCallCheck } from '../old-keys/array-calls';
 import { invalid } from '../state/state-error';
 import { argumentsText } from '../tickets/action-digest';
-import { checkIntended, checkNotRunByAccident } from './accidental-arguments';
+import { checkIntended } from './accidental-arguments';
 import type { PerCall, RequireApprovalOptions } from './approval-options';
 
 /**
@@ -45,6 +46,5 @@ export function describeCall<Arguments extends unknown[]>(
   };
   const call: ActionCall = { request, keyedBy, tolerance: { byPosition: true }, reuse: options.reuse };
   if (keyedBy !== 'default' || readsSecond) return { call, copy };
-  const checkEarlier: ActionCall['checkEarlier'] = (runs) => checkNotRunByAccident(fn, runs);
-  return { call: { ...call, checkEarlier, checksRunsBefore: 'arrayCallChecks' }, copy };
+  return { call: { ...call, ...arrayCallCheck(fn) }, copy };
 }

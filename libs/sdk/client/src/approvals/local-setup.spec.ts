@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { genesisToJson } from '@concordat/protocol';
 import { connect } from '../swarm/connect';
-import { HISTORY, linkOfProtocol, OPERATOR } from '../testing/state-link';
+import { HISTORY, OPERATOR } from '../testing/state-link';
 import { TicketScene } from '../testing/ticket-scene';
 import { ensureLocalPolicy, withPolicyAdvice } from './local-setup';
 import { StateError } from '../state/state-error';
@@ -32,26 +32,22 @@ it('ensureLocalPolicy creates a policy for a new ticket kind, and never replaces
   for (const kind of ['pay', 'payments', 'deploy'])
     await ensureLocalPolicy(swarm, payer.tickets, kind, {}, { receipt_ms: 300_000 });
   expect(await payer.tickets.policies()).toMatchObject([
-    { name: 'deploy', rule: 1, receipt_ms: 300_000, requesters: [payer.tickets.id], approvers: [{ name: 'user' }] },
+    {
+      name: 'deploy',
+      rule: 1,
+      shrink_early: true,
+      receipt_ms: 300_000,
+      requesters: [payer.tickets.id],
+      approvers: [{ name: 'user' }],
+    },
     { name: 'payments', version: 1 },
   ]);
 });
 
 it.each([
-  [4, undefined],
-  [5, true],
-])('in protocol %i, the new policy has `shrink_early` %s', async (protocol, shrinksEarly) => {
-  const { link, payer } = new TicketScene(linkOfProtocol(protocol));
-  jest.mocked(connect).mockImplementation(() => Promise.resolve(link.client(OPERATOR.privateKey)));
-  writeFileSync(join(folder, 'operator.json'), '');
-  await ensureLocalPolicy({ folder, genesis: genesisToJson(HISTORY.genesis), servers: [] }, payer.tickets, 'deploy');
-  expect((await payer.tickets.policy('deploy')).shrink_early).toBe(shrinksEarly);
-});
-
-it.each([
   [{ reason: 'not_requester', params: { policy: 'money' } }, 'update money --add-requester ID --add-executor ID'],
-  [{}, 'set'],
-] as const)('advises an unlisted client to update the policy if the protocol allows it (case %#)', (details, words) => {
+  [{ reason: 'too_few_approvers', params: { policy: 'money' } }, 'set'],
+] as const)('advises to update the policy if it only lacks the client (case %#)', (details, words) => {
   const advised = withPolicyAdvice(new StateError('NOT_PERMITTED', 'no', details), 'pay', 'ID');
   expect((advised as StateError).message).toContain(`\`concordat ticket policy ${words}\``);
 });

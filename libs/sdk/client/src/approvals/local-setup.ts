@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { clientIdOf, readKeyFile, userKeyFile } from '@concordat/crypto';
-import { DAY_MS, genesisFromJson, supports, type SignatureScheme } from '@concordat/protocol';
+import { DAY_MS, genesisFromJson, type SignatureScheme } from '@concordat/protocol';
 import type { CommandOf } from '../actions/action-call';
 import { hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
@@ -52,11 +52,10 @@ export async function ensureLocalPolicy(
   ensureDefaultKey(approverFile, scheme, remedy);
   const approvers = [{ id: clientIdOf(readKeyFile(approverFile)), name: 'user' }];
   const parties = { requesters: [tickets.id], executors: [tickets.id], approvers };
-  const shrinking = supports(tickets.loopParts.protocol(), 'keyRecords') && { shrink_early: true };
   const operator = await connect({ servers, genesis, keyFile });
   try {
     await operator.tickets.setPolicy(
-      { name: kind, kinds: [kind], ...parties, rule: 1, life_ms: LIFE_DAYS * DAY_MS, ...shrinking, ...terms },
+      { name: kind, kinds: [kind], ...parties, rule: 1, life_ms: LIFE_DAYS * DAY_MS, shrink_early: true, ...terms },
       options,
     );
   } finally {
@@ -75,7 +74,7 @@ function policyCommand(kind: string, id: string, command?: CommandOf): string {
   return operatorCommand(words, command);
 }
 
-/** `policy set` would reset the tiers and the budget. Only protocol 4 has `policy update`, and reports a reason. */
+/** `policy set` would reset the tiers and the budget. */
 function listingCommand({ reason, params }: StateError, id: string, command?: CommandOf): string {
   if (reason !== 'not_requester' && reason !== 'not_executor') return 'concordat ticket policy set';
   return operatorCommand(

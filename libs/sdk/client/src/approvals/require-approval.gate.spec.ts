@@ -141,7 +141,7 @@ describe('a function wrapped by requireApproval', () => {
   });
 
   it('does not run a corrected call that version 0.3.0 ran from an array method', async () => {
-    scene = new ApprovalScene(linkOfProtocol(3, 5));
+    scene = new ApprovalScene(linkOfProtocol(3, 6));
     scene.link.upgrade();
     await Promise.all([PAYMENT].map(requireApproval((_each: Payment, _at: number, _all: Payment[]) => 1, base())));
     await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'KEY_REUSED', ticket: { state: 'done' } });

@@ -1,4 +1,3 @@
-import { supports } from '@concordat/protocol';
 import {
   type AdmittedClient,
   type Approver,
@@ -9,7 +8,6 @@ import {
 } from '@concordat/shared-state';
 import { currentPolicy } from '../actions/replaced-approvers';
 import type { SwarmClients } from '../clients/swarm-clients';
-import { hasCode } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 
@@ -98,15 +96,11 @@ export async function voteLinks(
   const liveOnly = liveLink === undefined ? [] : [{ link: liveLink, approvers: ticket.waiting_for, passkeys: [] }];
   if (clients === undefined || ticket.waiting_for.length === 0) return liveOnly;
   try {
-    // A client without a genesis reports protocol 0. It learns of an older protocol from the refusal below.
-    const protocol = tickets.loopParts.protocol();
-    if (protocol > 0 && !supports(protocol, 'passkeys')) return liveOnly;
     const cacheKey = JSON.stringify([ticket.kind, ticket.policy, ticket.policy_version, ticket.waiting_for]);
     const lookup = cache?.get(cacheKey) ?? awaitedKeys(tickets, clients, ticket, { signal, timeoutMs });
     cache?.set(cacheKey, lookup);
     return linksFor(await lookup, ticket, liveLink);
   } catch (thrown) {
-    if (hasCode(thrown, 'CHANGE_REFUSED')) return liveOnly;
     if (signal?.aborted !== true) onFailure?.(thrown);
     return [];
   }

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { callerIdOf } from '@concordat/shared-state';
 import { until } from '@concordat/until';
 import { ApprovalScene } from '../testing/approval-scene';
 import { linkOfProtocol } from '../testing/state-link';
@@ -56,14 +57,30 @@ describe('the ticket of a tool call', () => {
       expect(await gateWith().run(callIn(user), effect)).toMatchObject({ result: user, repeated: true });
   });
 
-  it.each([4, 5])(
-    'does not repeat a resumed call whose history has changed since it ran (protocol %i)',
-    async (protocol) => {
-      scene = new ApprovalScene(linkOfProtocol(protocol));
-      await gateWith().run(callIn('whole'), effect);
-      await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
-    },
-  );
+  it('does not repeat a resumed call whose history has changed since it ran', async () => {
+    await gateWith().run(callIn('whole'), effect);
+    await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
+  });
+
+  it("finds a conversation's run from before a migration, whose key names another version of the tool", async () => {
+    for (const user of ['a', 'b']) await gateWith().run(callIn(user), effect);
+    const runs = (await scene.payer.tickets.list()).tickets.toReversed();
+    scene = new ApprovalScene(linkOfProtocol(4, 6));
+    const { tickets } = scene.payer;
+    for (const run of runs) {
+      // Before protocol 5, a conversation's own key ended with the whole id of its caller.
+      const key = run.key.replace(/(?<=\/)[0-9a-f]{12}0000$/, callerIdOf(run)!);
+      const action = { kind: 'pay', arguments: PAYMENT };
+      const { id } = await scene.approve(await tickets.request({ ...action, key, purpose: run.purpose, costMax: 1 }));
+      await tickets.start(id, { ...action, store: 'old' });
+      await tickets.finish(id, { outcome: 'done' });
+    }
+    scene.link.upgrade();
+    store = mkdtempSync(join(store, 'empty-'));
+    await expect(gateWith().run(callIn('b'), effect)).rejects.toMatchObject(unavailable());
+    await expect(gateWith({}, 'Pays now.').run(callIn('b'), effect)).rejects.toMatchObject(REUSED);
+    await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
+  });
 
   it("does not repeat such a call if its run has shrunk, and had a conversation's own key", async () => {
     const first = await gateWith(pausing).waitingTicket(callIn('first'));
@@ -163,7 +180,7 @@ describe('the ticket of a tool call', () => {
   });
 
   it('finds the run of version 0.3.0, whose key includes a random default', async () => {
-    scene = new ApprovalScene(linkOfProtocol(3, 5));
+    scene = new ApprovalScene(linkOfProtocol(3, 6));
     scene.link.upgrade();
     await gateWith().run({ id: RANDOM_ID, input: withReference(PAYMENT), conversation: null }, () => 'old');
     expect(await gateWith().run(await callWith(withReference), effect)).toMatchObject({ result: 'old' });

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ActionCall, Caller } from '../actions/action-call';
 import { actionDigest, type RequireApprovalOptions, StateError, type Ticket } from '../index';
+import { findUnmarked, mayHaveVersionKeys, ownsUnmarked } from '../old-keys/tool-calls';
 import type { CallOptions } from '../state/types';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { isRandomId, publicDigest } from './conversation';
-import { defaultPaths, type GeneratedValues, without } from './generated-values';
+import { defaultPaths, without } from './generated-values';
 import { internals } from './internals';
 import type { ToolCall } from './tool-call';
 import type { ToolIdentity } from './tool-identity';
 
-const { callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused } = internals;
-const { listShared, supports } = internals;
+const { callerIdOf, hasRun, isUnfinished, isUnstarted, isUnused, listShared } = internals;
 
 /** A tool call in the terms of the approval loop. */
 export interface ToolAction extends Pick<ActionCall, 'keyedBy' | 'caller' | 'tolerance'> {
@@ -113,27 +113,16 @@ export class CallLookup {
     const found = await this.findDefault(
       this.keyOf(actionDigest({ kind, resource: lasting, arguments: generated.sent })),
     );
-    return found.ticket === null && this.ownsUnmarked() ? ((await this.findUnmarked(generated)) ?? found) : found;
+    if (found.ticket !== null) return found;
+    const keyOf = (digest: string): string => this.keyOf(digest);
+    const unmarked = await findUnmarked(this.tickets, { kind, keyOf }, this.call, this.limits);
+    return unmarked === undefined ? found : this.findDefault(unmarked.key);
   }
 
   /** The key includes the action's digest, because some model providers use the same call id in every response. */
   private keyOf(digest: string): string {
     const { id } = this.call;
     return `tool/${actionDigest({ kind: this.tool.options.kind, arguments: [id ?? '', digest] })}`;
-  }
-
-  /** Version 0.3.0 derived the key from the generated values too, so only a search of the latest tickets finds it. */
-  private async findUnmarked(generated: GeneratedValues): Promise<Found | undefined> {
-    if (supports(this.tickets.loopParts.firstProtocol, 'stableToolKeys')) return undefined;
-    const { tickets } = await this.tickets.list({ kind: this.tool.options.kind }, this.limits);
-    const paths = defaultPaths(generated);
-    const same = tickets.filter(
-      ({ key, digest, arguments: text }) =>
-        key === this.keyOf(digest) &&
-        isDeepStrictEqual(without(JSON.parse(text ?? 'null'), paths), without(this.call.input, paths)),
-    );
-    const ticket = same.find(hasStarted) ?? same.find(({ state }) => state === 'granted') ?? same.find(isUnstarted);
-    return ticket && this.findDefault(ticket.key);
   }
 
   private async findDefault(key: string): Promise<Found> {
@@ -165,8 +154,8 @@ export class CallLookup {
       this.ticketOf(key),
       ...suffixes.map((suffix) => this.ticketOf(`${key}/${suffix}`)),
     ]);
-    // From protocol 5 on, a conversation has one key for all versions of a tool, so that no list has to find it.
-    const keySuffix = supports(this.tickets.loopParts.protocol(), 'conversationKeys') ? prefix + ANY_TOOL : id;
+    // A conversation has one key for all versions of a tool, so that no list has to find it.
+    const keySuffix = prefix + ANY_TOOL;
     const caller = { ...this.callerWith(id), keySuffix };
     // A tool with the option `kind` may use the ticket of any tool of that name.
     const idFor = (ticket: Ticket): string => (this.toolDigest === undefined ? (callerIdOf(ticket) ?? id) : id);
@@ -175,9 +164,7 @@ export class CallLookup {
     if (first === null) return { key, caller, ticket: null };
     const firstId = callerIdOf(first);
     if (firstId === undefined ? caller.ownsUnmarked : firstId === id) return { key, caller, ticket: first };
-    const others = supports(this.tickets.loopParts.firstProtocol, 'conversationKeys')
-      ? [first]
-      : await this.ticketsOfKey(key);
+    const others = mayHaveVersionKeys(this.tickets) ? await this.ticketsOfKey(key) : [first];
     const ticket = others.find((each) => callerIdOf(each)?.startsWith(prefix));
     // The same call has reached another tool of this name, or another version of this tool.
     if (ticket) return { key: ticket.key, ticket, caller: { ...caller, id: idFor(ticket), others: 'blocked' } };
@@ -188,12 +175,7 @@ export class CallLookup {
   private callerWith(id: string): Caller {
     const { identity } = this.tool;
     const label = identity ? `${identity.label}, conversation` : 'conversation';
-    return { label, id, others: 'separate', ownsUnmarked: this.ownsUnmarked() };
-  }
-
-  private ownsUnmarked(): boolean {
-    const { id, conversation, pause } = this.call;
-    return !conversation || isRandomId(id) || pause?.ownsUnmarked === true;
+    return { label, id, others: 'separate', ownsUnmarked: ownsUnmarked(this.call) };
   }
 
   private async actionOf({ key, caller, ticket }: Found): Promise<ToolAction> {
@@ -229,7 +211,6 @@ export class CallLookup {
 
   /** Returns a run of the call's input that is for this call in any conversation, or of which that cannot be excluded. */
   private async possibleRun(key: string): Promise<Ticket | undefined> {
-    if (!supports(this.tickets.loopParts.protocol(), 'equalSearch')) return undefined;
     const { kind, resource } = this.tool.options;
     const { input = null } = this.call;
     const action = { kind, resource: valueOf(resource, input), arguments: input };

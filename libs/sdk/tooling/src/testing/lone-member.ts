@@ -1,17 +1,25 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SwarmClient, UnreachableError } from '@concordat/client';
-import { ticketReceipt } from '@concordat/client/internal';
-import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
+import { epochChainToJson, ticketReceipt } from '@concordat/client/internal';
+import { createClientSigner, createSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import {
+  checkpointDigest,
   Committee,
   createEpochTable,
   DAY_MS,
   decodeEnvelope,
   digest,
+  epoch,
+  type EpochChange,
+  Epochs,
   fromBase64Url,
   type Genesis,
+  isServed,
+  memberIndex,
   nodeId,
+  OLDEST_SERVED_PROTOCOL,
   PROTOCOL_VERSION,
+  sequence,
   swarmId,
   toBase64Url,
   view,
@@ -45,27 +53,32 @@ export class LoneMember {
   readonly state: SharedState;
   private readonly key = suite.generate();
   private readonly genesis: Genesis;
+  private readonly epochs: Epochs;
   private readonly results = new Map<string, Result[]>();
   private memberClient: SwarmClient | undefined;
 
-  /** An executor compares receipts with its own clock, so it needs the current time as `logTimeMs`. */
+  /**
+   * An executor compares receipts with its own clock, so it needs the current time as `logTimeMs`. If `protocol` is not
+   * served, clients see the epoch after the migration at once, while the state follows the old rules until `migrate`.
+   */
   constructor(
     protocol = PROTOCOL_VERSION,
     private logTimeMs = 0,
-    sandbox?: Sandbox,
+    private readonly sandbox?: Sandbox,
   ) {
     const operator = suite.generate();
     const members = [{ nodeId: nodeId('n0'), publicKey: this.key.publicKey }];
     const table = createEpochTable({ members, operators: [operator.publicKey], protocol });
     this.genesis = { swarm: 'lone', random: ZERO_DIGEST, table };
-    this.state = new SharedState({
-      hash: nativeHash,
-      swarmId: swarmId(nativeHash, this.genesis),
-      committee: new Committee(table, nativeHash),
-      verify: (...signed) => suite.verify(...signed),
-      ...(sandbox && { sandbox }),
-    });
+    this.epochs = new Epochs(nativeHash, table);
+    this.state = new SharedState(this.basisOf(this.epochs.newest));
+    if (!isServed(table)) this.epochs.add(this.migration(this.epochs.newest));
     this.operator = this.client(operator.privateKey);
+  }
+
+  /** Makes the state of a swarm that was founded on an old protocol follow the oldest served one. */
+  migrate(): void {
+    this.state.beginEpoch(this.basisOf(this.epochs.newest));
   }
 
   /** A client with the member's key, which acts for the party `n0`. */
@@ -130,9 +143,41 @@ export class LoneMember {
     this.state.endBatch();
   }
 
+  private basisOf(committee: Committee): Parameters<SharedState['beginEpoch']>[0] {
+    const { sandbox } = this;
+    return {
+      hash: nativeHash,
+      swarmId: swarmId(nativeHash, this.genesis),
+      committee,
+      verify: (...signed) => suite.verify(...signed),
+      ...(sandbox && { sandbox }),
+    };
+  }
+
+  private migration(ended: Committee): EpochChange {
+    const at = sequence(ended.table.checkpointInterval);
+    const members = ended.table.members.map((member) => ({ ...member, protocol: OLDEST_SERVED_PROTOCOL }));
+    const table = { ...ended.table, members, epoch: epoch(1), baseSequence: at };
+    const content = { stateDigest: ZERO_DIGEST, boundary: at, nextTableHash: new Committee(table, nativeHash).hash };
+    const domain = { swarmId: swarmId(nativeHash, this.genesis), tableHash: ended.hash };
+    const sender = memberIndex(0);
+    const signature = createSigner({ suite, privateKey: this.key.privateKey, hash: nativeHash, domain }).signStatement({
+      ...{ kind: 'checkpoint', epoch: ended.epoch, view: view(0), sequence: at, sender },
+      digest: checkpointDigest(nativeHash, at, content),
+    });
+    return { table, certificate: { sequence: at, content, signatures: [{ sender, signature }] } };
+  }
+
+  private chain(after: number): Fields {
+    return { ...epochChainToJson(this.epochs, swarmId(nativeHash, this.genesis), epoch(after), 1) };
+  }
+
   private async answer(endpoint: string, question: Fields, signal: AbortSignal | undefined): Promise<Fields> {
     if (this.isDown) throw new UnreachableError('the member is down');
-    if (endpoint === 'cluster.epochs') return this.confirm(String(question['nonce']));
+    if (endpoint === 'cluster.epochs')
+      return question['nonce'] === undefined
+        ? this.chain(Number(question['after']))
+        : this.confirm(String(question['nonce']));
     if (endpoint === 'state.watch') return this.watch(question as unknown as WatchQuestion, signal);
     if (endpoint === 'state.locks') return this.locks(String(question['prefix']));
     if (endpoint === 'state.leases') return this.leases(Number(question['after']));
@@ -150,7 +195,7 @@ export class LoneMember {
   private receipt(id: number): Fields {
     const ticket = this.state.tickets.registry.get(id);
     if (ticket === undefined) throw new RangeError(`there is no ticket ${id}`);
-    const committee = new Committee(this.genesis.table, nativeHash);
+    const committee = this.epochs.newest;
     const unsigned = ticketReceipt(swarmId(nativeHash, this.genesis), committee, ticket, []);
     return { ...unsigned, ...this.attested({ ticket: id, revision: ticket.revision }, ticket) };
   }
@@ -174,15 +219,12 @@ export class LoneMember {
     }
   }
 
-  /**
-   * Signs a client's nonce to confirm the current epoch. Throws if the request has no nonce, which is harmless because
-   * this swarm has only one epoch.
-   */
+  /** Signs a client's nonce to confirm the current epoch. */
   private confirm(nonce: string): Fields {
-    const committee = new Committee(this.genesis.table, nativeHash);
+    const committee = this.epochs.newest;
     const bytes = confirmationBytes(swarmId(nativeHash, this.genesis), committee, digest(nonce));
     return {
-      epoch: 0,
+      epoch: committee.epoch,
       signatures: [{ node_id: 'n0', signature: toBase64Url(suite.sign(this.key.privateKey, bytes)) }],
     };
   }
@@ -190,7 +232,7 @@ export class LoneMember {
   private attested(question: Question, answer: unknown): Fields {
     const bytes = attestedBytes(nativeHash, swarmId(nativeHash, this.genesis), question, answer);
     return {
-      epoch: 0,
+      epoch: this.epochs.newest.epoch,
       attestations: [{ node_id: 'n0', signature: toBase64Url(suite.sign(this.key.privateKey, bytes)) }],
     };
   }

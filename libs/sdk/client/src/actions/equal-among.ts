@@ -4,33 +4,8 @@ import type { CallOptions } from '../state/types';
 import { actionDigest, argumentsText } from '../tickets/action-digest';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import type { ActionCall } from './action-call';
-import { listShared } from './shared-reads';
 import { isRejected, isUnfinished, isUnused, newestFirst } from './ticket-states';
 import { pointerOf } from './tolerance';
-
-// Finds equal actions in lists, for the tickets of protocols whose members do not search for them.
-
-/** The number of a kind's latest tickets among which a call looks for equal actions that are not running. */
-export const LATEST_MAX = 100;
-
-export const latestTickets = (tickets: SwarmTickets, kind: string, options: CallOptions): Promise<readonly Ticket[]> =>
-  listShared(tickets, { kind, limit: LATEST_MAX }, options);
-
-/** Lists the started and unsure tickets of the call's kind, and with `withLatest` its latest ones. */
-export async function listCandidates(
-  tickets: SwarmTickets,
-  { request: { kind }, keyedBy }: ActionCall,
-  options: CallOptions,
-  withLatest: boolean,
-): Promise<readonly Ticket[]> {
-  if (keyedBy === 'user') return listShared(tickets, { kind, state: 'unsure' }, options);
-  // The reads follow the order of the states, so a ticket that changes its state between them is not missed.
-  return [
-    ...(await listShared(tickets, { kind, state: 'started' }, options)),
-    ...(await listShared(tickets, { kind, state: 'unsure' }, options)),
-    ...(withLatest ? await latestTickets(tickets, kind, options) : []),
-  ];
-}
 
 /** Returns the candidates that have run or may still run, and that members would consider equal to the call. */
 export async function equalAmong(
