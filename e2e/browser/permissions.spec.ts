@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { type Browser, type Page } from 'playwright-core';
 import { PartySwarm } from '../src/restricted/party-swarm';
 import { Incidents } from '../src/testing/runbook/incidents';
-import { Swarm } from '../src/testing/swarm';
 import { PageOpener, startBrowser } from './browser';
 import { follow, openView, press } from './live-page';
 import { auditScreens } from './screens';
@@ -66,30 +65,6 @@ describe('a link to a key, a client or an application', () => {
       }
     } finally {
       await incidents.stop();
-    }
-  });
-
-  it.each([
-    [1, 'This swarm has no shared state'],
-    [3, 'This key does not exist'],
-  ])('names the upgrade that a swarm of protocol %i needs', async (protocol, ofKey) => {
-    const swarm = await Swarm.start({ nodes: 1, protocol });
-    try {
-      const { url } = swarm.member(0);
-      const page = await opener.open(`${url}/?view=state&key=a`);
-      await page.getByText(ofKey).waitFor();
-      for (const [view, title, item, text] of [
-        ['clients', 'Clients', 'client=a/b', 'Clients and quotas need protocol 4'],
-        ['apps', 'Applications', 'app=a', 'Applications need protocol 4'],
-      ] as const) {
-        await openView(page, title);
-        await page.getByText(text).waitFor();
-        await page.goto(`${url}/?view=${view}&${item}`);
-        await page.getByText(text).waitFor();
-      }
-      await page.close();
-    } finally {
-      await swarm.stop();
     }
   });
 });

@@ -135,11 +135,6 @@ describe('the web dashboard', () => {
     await press(page, 'Next keys');
     await page.getByRole('rowheader', { name: 'jobs/30' }).waitFor();
     expect(await page.getByRole('region', { name: 'Keys' }).getByRole('rowheader').count()).toBe(1);
-
-    const error = { code: 'NOT_SUPPORTED', message: 'as a member of protocol 1 says it' };
-    await page.route('**/api/v1/page/state?*', (route) => route.fulfill({ status: 400, json: { error } }));
-    await page.reload();
-    await page.getByText('Keys, leases and locks need protocol 2').waitFor();
     await page.close();
   });
 });

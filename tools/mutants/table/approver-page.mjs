@@ -108,15 +108,17 @@ export const APPROVER_PAGE = [
   {
     name: 'approver-page-misses-equal-action',
     section: '18',
-    rule: "The approvers' page finds equal actions itself.",
-    patches: [patch('dashboard/approver/feed/equal', 'other.digest === digest', 'false')],
+    rule: "The approvers' page has the members find equal actions.",
+    patches: [patch('dashboard/approver/feed/equal', '[...page.tickets];', '[];')],
     killers: [test('dashboard/approver/feed/review')],
   },
   {
-    name: 'approver-page-searches-recent-tickets',
+    name: 'approver-page-hides-missing-rejections',
     section: '18',
-    rule: "From protocol 5 on, the approvers' page has the members find equal actions.",
-    patches: [patch('dashboard/approver/feed/equal', "!supports(session.protocol(), 'equalSearch')", 'true')],
+    rule: "The approvers' page reports that members have not searched for rejections.",
+    patches: [
+      patch('dashboard/approver/feed/equal', 'page.rejections ?? NOT_SEARCHED', 'page.rejections ?? NONE.rejections'),
+    ],
     killers: [test('dashboard/approver/feed/review')],
   },
   {
@@ -124,7 +126,7 @@ export const APPROVER_PAGE = [
     section: '18',
     rule: "The approvers' page reports an incomplete search.",
     patches: [patch('dashboard/approver/feed/reads', 'isCutOff: true', 'isCutOff: false')],
-    killers: [test('dashboard/approver/feed/review')],
+    killers: [test('dashboard/approver/feed/inbox')],
   },
   {
     name: 'approver-page-shows-newer-policy',
@@ -164,8 +166,8 @@ export const APPROVER_PAGE = [
   {
     name: 'approver-page-loses-votes',
     section: '18',
-    rule: "From protocol 5 on, other tickets do not hide an approver's votes.",
-    patches: [patch('dashboard/approver/feed/inbox', "!supports(session.protocol(), 'voterIndex')", 'true')],
+    rule: "Other tickets do not hide an approver's votes.",
+    patches: [patch('dashboard/approver/feed/inbox', '{ voter, limit:', '{ limit:')],
     killers: [test('dashboard/approver/feed/inbox')],
   },
   {

@@ -13,7 +13,7 @@ export function swarm(
     reputation_score: 1,
     isolated: false,
     weight: 1,
-    protocol: 1,
+    protocol: 7,
     total_decisions: 7,
     ...changes[index],
   }));

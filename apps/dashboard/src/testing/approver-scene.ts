@@ -1,4 +1,4 @@
-import { PROTOCOL_VERSION, ZERO_DIGEST } from '@concordat/protocol';
+import { ZERO_DIGEST } from '@concordat/protocol';
 import { isFailure, type PasskeyVote, type Result, type UnorderedRead } from '@concordat/shared-state';
 import { PasskeyBench, type SoftwarePasskey } from '@concordat/shared-state/testing';
 import { readReview, type Review } from '../approver/feed/review';
@@ -12,8 +12,6 @@ const settled = (result: Result): Promise<Result> =>
 /** A session of the approvers' page on the real shared state, without the members' signatures. */
 export class ApproverScene extends PasskeyBench {
   passkey: SoftwarePasskey = this.alice;
-  /** The protocol that the session reports. */
-  protocol = PROTOCOL_VERSION;
   /** A party that the session does not report as a member. */
   departed = '';
   /** Changes each read on its way to the state. */
@@ -31,7 +29,7 @@ export class ApproverScene extends PasskeyBench {
         ? this.relay({ ...vote, op: 'passkey_vote' })
         : Promise.resolve({ budgets: [this.budget] });
     const hasParty = (party: string): boolean => party !== this.departed;
-    return { id, swarmId: ZERO_DIGEST, read, server, hasParty, protocol: () => this.protocol } as unknown as Session;
+    return { id, swarmId: ZERO_DIGEST, read, server, hasParty } as unknown as Session;
   }
 
   review(id = this.ticket): Promise<Review> {

@@ -7,7 +7,7 @@ import type { AppAnswer } from '../model/answers';
 import { grouped } from '../model/format';
 import { bytesText, shareOf, visible } from '../model/state-text';
 import { codeText } from '../model/value-text';
-import { AppStatus, dataShare, NoApps } from './apps';
+import { AppStatus, dataShare } from './apps';
 import { ClientLink, Unread, Unverified } from './browsing';
 import { Link } from './link';
 import { Fact, Shares, Whole } from './parts';
@@ -167,7 +167,6 @@ function Code({ name }: { readonly name: string }) {
 export function AppDetails({ name }: { readonly name: string }) {
   const { last, refusal } = usePolled(askApp, name, SLOW_POLL_MS);
   const showsCode = usePlace().get('show') === 'code';
-  if (refusal?.code === 'NOT_SUPPORTED') return <NoApps />;
   const answer = refusal?.code === 'UNKNOWN_APP' ? undefined : last?.answer;
   return (
     <>

@@ -6,13 +6,10 @@ import { bytesText, type Share, shareOf, visible } from '../model/state-text';
 import { Records, Unread, Unverified } from './browsing';
 import { Toned } from './clients';
 import { Link } from './link';
-import { NeedsUpgrade } from './parts';
 
 const HASH_CHARACTERS = 12;
 
 const askApps = () => ask('get_page_apps', {});
-
-export const NoApps = () => <NeedsUpgrade feature="applications" items="Applications" protocol={4} />;
 
 export const AppStatus = ({ status }: Pick<AppSummary, 'status'>) => (
   <Toned text={visible(status)} tone={status === 'active' ? 'good' : 'care'} />
@@ -49,7 +46,6 @@ function AppList({ apps }: { readonly apps: readonly AppSummary[] }) {
 /** The view of all applications. They fit one page, because a swarm has at most 32. */
 export function Apps() {
   const { last, refusal } = usePolled(askApps, undefined, SLOW_POLL_MS);
-  if (refusal?.code === 'NOT_SUPPORTED') return <NoApps />;
   return (
     <>
       <Unread what="the applications" refusal={refusal} isLoading={last === undefined} />

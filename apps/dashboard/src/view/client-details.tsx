@@ -17,7 +17,7 @@ import {
 import { grouped } from '../model/format';
 import { visible } from '../model/state-text';
 import { Unread, Unverified } from './browsing';
-import { NoClients, type StatusProps, Toned } from './clients';
+import { type StatusProps, Toned } from './clients';
 import { Link } from './link';
 import { Fact, Shares, Whole } from './parts';
 
@@ -112,7 +112,6 @@ function Scope({ client: { id, role, passkey }, namespaces }: ClientAnswer) {
 /** The view of one client, which `client` gives by id or as `party/name`. */
 export function ClientDetails({ client, ...status }: StatusProps & { readonly client: string }) {
   const { last, refusal } = usePolled(askClient, client, SLOW_POLL_MS);
-  if (refusal?.code === 'NOT_SUPPORTED') return <NoClients />;
   const report = last?.answer.client.report;
   return (
     <>

@@ -20,7 +20,6 @@ import {
 import { grouped } from '../model/format';
 import { Filter, Records, Unread, Unverified } from './browsing';
 import { Link } from './link';
-import { NeedsUpgrade } from './parts';
 import { PlacePager } from './place-pager';
 
 /** The facts on which a client's status depends. */
@@ -35,8 +34,6 @@ const askClients = (place: URLSearchParams): Promise<ClientsAnswer> =>
   ask('get_page_clients', { search: place.get('search')?.trim() ?? '', after: place.get('after') ?? undefined });
 
 export const Toned = ({ text, tone }: Standing) => <span class={`tone-${tone}`}>{text}</span>;
-
-export const NoClients = () => <NeedsUpgrade feature="admitted clients" items="Clients and quotas" protocol={4} />;
 
 function ClientList({
   answer: { clients, next, quotas },
@@ -105,7 +102,6 @@ function PartyShares({ answer }: { readonly answer: ClientsAnswer }) {
 /** The view of the admitted clients, and of the shares of their parties. */
 export function Clients(props: StatusProps) {
   const { last, refusal } = usePolled(askClients, usePlace(), SLOW_POLL_MS);
-  if (refusal?.code === 'NOT_SUPPORTED') return <NoClients />;
   return (
     <>
       <Filter label="Find by id, or by the start of a name or party" name="search" resets={['after']} />

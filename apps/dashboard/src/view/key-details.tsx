@@ -8,7 +8,7 @@ import { grouped } from '../model/format';
 import { indentedJson, wholeValueText } from '../model/value-text';
 import { Unread, Unverified } from './browsing';
 import { Link } from './link';
-import { Fact, NeedsUpgrade, Readable } from './parts';
+import { Fact, Readable } from './parts';
 import { WholeValue } from './whole-value';
 
 const askKey = (key: string) => ask('get_page_key', { key });
@@ -47,7 +47,6 @@ function EntryFacts({ entry: { value, revision, created, version, lease } }: { r
 /** The view of one key, with its whole value. */
 export function KeyDetails({ name }: { readonly name: string }) {
   const { last, refusal } = usePolled(askKey, name, SLOW_POLL_MS);
-  if (refusal?.code === 'NOT_SUPPORTED') return <NeedsUpgrade feature="shared state" items="Keys" />;
   const entry = last?.answer.entry;
   const prefix = name.slice(0, name.lastIndexOf('/') + 1);
   return (

@@ -135,22 +135,9 @@ function OperatorList({ answer: { operators, threshold } }: { readonly answer: C
   );
 }
 
-function NoThreshold() {
-  return (
-    <section class="card">
-      <h2>Each operator of this swarm acts alone</h2>
-      <p>
-        An operator threshold and pending changes need protocol 3, but this swarm uses an older protocol. An operator
-        can upgrade it with <code>concordat member upgrade</code>.
-      </p>
-    </section>
-  );
-}
-
 /** The view of the operators, their threshold, and the changes that wait for their approval. */
 export function Operators({ now }: { readonly now: number }) {
   const { last, refusal } = usePolled(askChanges, usePlace());
-  if (refusal?.code === 'NOT_SUPPORTED') return <NoThreshold />;
   return (
     <>
       {refusal && (

@@ -84,22 +84,3 @@ export function Shares({ shares }: { readonly shares: readonly Share[] }) {
     </ul>
   );
 }
-
-interface NeedsUpgradeProps {
-  readonly feature: string;
-  readonly items: string;
-  /** The first protocol with the feature. */
-  readonly protocol?: number;
-}
-
-export function NeedsUpgrade({ feature, items, protocol = 2 }: NeedsUpgradeProps) {
-  return (
-    <section class="card">
-      <h2>This swarm has no {feature}</h2>
-      <p>
-        {items} need protocol {protocol}, but this swarm uses an older one. An operator can upgrade it with{' '}
-        <code>concordat member upgrade</code>.
-      </p>
-    </section>
-  );
-}

@@ -5,7 +5,7 @@ import { numberIn } from '../feed/views';
 import type { StateAnswer } from '../model/answers';
 import { bytesText, sharesOf } from '../model/state-text';
 import { Filter, Unread } from './browsing';
-import { NeedsUpgrade, Shares } from './parts';
+import { Shares } from './parts';
 import { Keys, Leases, Locks } from './state-lists';
 
 const askState = (place: URLSearchParams): Promise<StateAnswer> =>
@@ -35,7 +35,6 @@ function Fullness({ answer }: { readonly answer: StateAnswer }) {
 /** The view of keys, locks, leases and usage limits. */
 export function SharedState() {
   const { last, refusal } = usePolled(askState, usePlace());
-  if (refusal?.code === 'NOT_SUPPORTED') return <NeedsUpgrade feature="shared state" items="Keys, leases and locks" />;
   return (
     <>
       {last && <Fullness answer={last.answer} />}

@@ -8,7 +8,7 @@ import type { AskedTicket, TicketsAnswer } from '../model/answers';
 import { ownerText, visible } from '../model/state-text';
 import { budgetShare, haltText } from '../model/ticket-text';
 import { OwnKeyCard, useOwnKey } from './own-key';
-import { NeedsUpgrade, Shares, Whole } from './parts';
+import { Shares, Whole } from './parts';
 import { PlacePager } from './place-pager';
 import { AskedItem, DecidedItem } from './ticket-lists';
 import { Voting } from './voting';
@@ -140,7 +140,6 @@ export function Tickets({ now }: { readonly now: number }) {
   const [chosen, setChosen] = useState<AskedTicket>();
   const { last, refusal } = usePolled(askTickets, usePlace());
   const key = useOwnKey();
-  if (refusal?.code === 'NOT_SUPPORTED') return <NeedsUpgrade feature="tickets" items="Tickets" />;
   const why = refusal && (
     <p class="refusal" role="alert">
       The tickets cannot be read: {visible(refusal.message)}.

@@ -1,14 +1,6 @@
-import { supports } from '@concordat/protocol';
-import { type EarlierRejections, NOT_SEARCHED, rejectionsAmong, type Ticket } from '@concordat/shared-state';
-import { type Found, readTickets, unless } from './reads';
+import { type EarlierRejections, NOT_SEARCHED, type Ticket } from '@concordat/shared-state';
+import { type Found, unless } from './reads';
 import type { Session } from './session';
-
-/** The number of result pages in which the page looks if members cannot search. Each has up to 200 tickets or 128 KiB. */
-export const SEARCH_PAGES_MAX = 5;
-/** Such a search can be large, so it is repeated less often than the other reads. */
-const SEARCH_EVERY_MS = 30_000;
-
-const WITHOUT_EFFECT: readonly Ticket['state'][] = ['refused', 'revoked', 'lapsed', 'no_effect'];
 
 /** The other tickets of an action that have run or may still run, and the unfinished tickets of similar actions. */
 export interface Equal extends Found {
@@ -16,8 +8,6 @@ export interface Equal extends Found {
   readonly hasMore: boolean;
   /** The votes against other tickets of the action or key. */
   readonly rejections: EarlierRejections;
-  /** When the page searched the tickets itself, if it did. */
-  readonly searchedAtMs?: number;
 }
 
 const NONE: Equal = {
@@ -27,7 +17,7 @@ const NONE: Equal = {
   rejections: { votes: [], omitted: 0, complete: true },
 };
 
-async function askMembers(session: Session, ticket: Ticket, last?: Equal): Promise<Equal> {
+async function askMembers(session: Session, ticket: Ticket): Promise<Equal> {
   const { id, kind, resource, digest } = ticket;
   const question = { op: 'equal_tickets', kind, resource, digest, ticket: id, by_position: true } as const;
   let page = await session.read(question);
@@ -36,31 +26,13 @@ async function askMembers(session: Session, ticket: Ticket, last?: Equal): Promi
     page = await session.read({ ...question, before: page.next });
     tickets.push(...page.tickets);
   }
-  const found = { tickets, isCutOff: !page.indexed, hasMore: page.more };
-  if (page.rejections !== undefined) return { ...found, rejections: page.rejections };
-  return { ...(await searchRecent(session, ticket, last)), ...found };
-}
-
-async function searchRecent(session: Session, ticket: Ticket, last?: Equal): Promise<Equal> {
-  const { id, kind, digest } = ticket;
-  const searchedAtMs = performance.now();
-  if (last?.searchedAtMs !== undefined && searchedAtMs - last.searchedAtMs < SEARCH_EVERY_MS) return last;
-  const { tickets, isCutOff } = await readTickets(session, { kind }, SEARCH_PAGES_MAX);
-  const others = tickets.filter((other) => other.id !== id && !WITHOUT_EFFECT.includes(other.state));
-  const rejections = rejectionsAmong(ticket, tickets, !isCutOff);
-  return {
-    tickets: others.filter((other) => other.digest === digest),
-    isCutOff,
-    hasMore: false,
-    rejections,
-    searchedAtMs,
-  };
+  // Members return no rejections while they index the tickets of a migrated swarm.
+  return { tickets, isCutOff: !page.indexed, hasMore: page.more, rejections: page.rejections ?? NOT_SEARCHED };
 }
 
 /** Finds the actions that a waiting ticket may repeat, and its earlier rejections. A dishonest requester mentions neither. */
-export async function findEqual(session: Session, ticket: Ticket, last?: Equal): Promise<Equal> {
+export async function findEqual(session: Session, ticket: Ticket): Promise<Equal> {
   if (ticket.state !== 'asked') return NONE;
-  if (!supports(session.protocol(), 'equalSearch')) return searchRecent(session, ticket, last);
   // An approver that was removed after her vote still sees the ticket, but cannot search.
-  return (await unless('NO_POLICY', askMembers(session, ticket, last))) ?? { ...NONE, rejections: NOT_SEARCHED };
+  return (await unless('NO_POLICY', askMembers(session, ticket))) ?? { ...NONE, rejections: NOT_SEARCHED };
 }

@@ -28,15 +28,12 @@ describe("the lists of the approvers' page", () => {
     expect(idsIn((await read({ waiting: 2 })).waiting)).toEqual(ids);
   });
 
-  it('finds a vote behind other tickets, which takes further steps in protocol 4', async () => {
+  it('finds a vote behind other tickets', async () => {
     await scene.cast(await scene.review());
     const others = ask(3);
     usePagesOf(1);
     const { waiting, voted } = await read();
     expect([idsIn(waiting), idsIn(voted), voted.isCutOff]).toEqual([others, [scene.ticket], false]);
-    scene.protocol = 4;
-    expect((await read()).voted).toMatchObject({ count: 0, isCutOff: true });
-    expect(idsIn((await read({ voted: 2 })).voted)).toEqual([scene.ticket]);
   });
 
   it('lists the votes of all her passkeys once', async () => {

@@ -1,4 +1,3 @@
-import { supports } from '@concordat/protocol';
 import { approverWithKey, type Policy, type Ticket } from '@concordat/shared-state';
 import { isApprover, type Standing, standingOf } from '../model/standing';
 import { type Participants, readParticipants } from './participants';
@@ -6,7 +5,7 @@ import { type Found, readPolicies, readTickets, recordedPolicy } from './reads';
 import type { Session } from './session';
 
 /** What each step of a list's depth adds: entries, and the result pages that are searched for them. */
-export const INBOX_STEP = { waiting: { entries: 100, pages: 100 }, voted: { entries: 25, pages: 2 } };
+export const INBOX_STEP = { waiting: { entries: 100, pages: 100 }, voted: { entries: 25 } };
 
 export type Depths = Readonly<Record<keyof typeof INBOX_STEP, number>>;
 
@@ -38,7 +37,6 @@ async function findWaiting(session: Session, depth: number): Promise<Found> {
 }
 
 async function findVoted(session: Session, policies: readonly Policy[], depth: number): Promise<Found> {
-  if (!supports(session.protocol(), 'voterIndex')) return readTickets(session, {}, depth * INBOX_STEP.voted.pages);
   // Each policy can list the passkey under another approver id.
   const voters = new Set([session.id, ...policies.flatMap((each) => approverWithKey(each, session.id)?.id ?? [])]);
   const lists = await Promise.all(

@@ -2,7 +2,6 @@ import { portableHash } from '@concordat/protocol';
 import { splitArguments } from '@concordat/shared-state';
 import { idOf, replacement, seededSigner, SoftwarePasskey } from '@concordat/shared-state/testing';
 import { ApproverScene } from '../../testing/approver-scene';
-import { SEARCH_PAGES_MAX } from './equal';
 
 let scene: ApproverScene;
 beforeEach(() => {
@@ -29,16 +28,12 @@ describe("a ticket on the approvers' page", () => {
     await expect(scene.review(first)).rejects.toMatchObject({ problem: 'unverified' });
   });
 
-  it.each([4, 5])(
-    'finds equal actions without a remark in protocol %i, except for those without an effect',
-    async (protocol) => {
-      scene.protocol = protocol;
-      scene.ticketIn('revoked');
-      scene.ticketIn('asked', { arguments: '{"amount":91}' });
-      const { equal } = await scene.review(scene.ticketIn('asked'));
-      expect(equal).toMatchObject({ tickets: [{ id: scene.ticket }], isCutOff: false });
-    },
-  );
+  it('finds equal actions without a remark, except for those without an effect', async () => {
+    scene.ticketIn('revoked');
+    scene.ticketIn('asked', { arguments: '{"amount":91}' });
+    const { equal } = await scene.review(scene.ticketIn('asked'));
+    expect(equal).toMatchObject({ tickets: [{ id: scene.ticket }], isCutOff: false });
+  });
 
   it('finds a run that has shrunk, and a similar one that is unsure, without listing tickets', async () => {
     const approvers = [{ id: scene.alice.id }];
@@ -63,12 +58,7 @@ describe("a ticket on the approvers' page", () => {
     });
   });
 
-  it.each([4, 5, 6])('shows the rejection of a former approver in protocol %i', async (protocol) => {
-    scene.protocol = protocol;
-    // Without the field `ticket`, members return no rejections, as in protocol 5.
-    const withoutTicket = ({ kind, digest }: { kind: string; digest: string }) =>
-      ({ op: 'equal_tickets', kind, digest }) as const;
-    if (protocol === 5) scene.changeRead = (read) => (read.op === 'equal_tickets' ? withoutTicket(read) : read);
+  it('shows the rejection of a former approver', async () => {
     scene.admit('n0', 'bob');
     scene.vote(scene.ticket, 'bob', { approve: false, reason: 'fraud' });
     scene.expire(scene.ticket);
@@ -78,13 +68,11 @@ describe("a ticket on the approvers' page", () => {
     expect(names[equal.rejections.votes[0]!.voter]).toBe('n0/bob');
   });
 
-  it('reports that the search for equal actions was cut off', async () => {
-    scene.protocol = 4;
-    scene.changeRead = (read) => (read.op === 'list_tickets' ? { ...read, limit: 1 } : read);
-    for (let count = 1; count < SEARCH_PAGES_MAX; count++) scene.ticketIn('asked');
-    expect((await scene.review()).equal.isCutOff).toBe(false);
-    scene.ticketIn('asked');
-    expect((await scene.review()).equal).toMatchObject({ isCutOff: true, rejections: { complete: false } });
+  it('reports that rejections may be missing while members do not return them', async () => {
+    // Without the field `ticket`, members return no rejections, as after a migration.
+    scene.changeRead = (read) =>
+      read.op === 'equal_tickets' ? { op: read.op, kind: read.kind, digest: read.digest } : read;
+    expect((await scene.review()).equal.rejections).toMatchObject({ complete: false });
   });
 
   it('keeps the policy version under which it was requested', async () => {

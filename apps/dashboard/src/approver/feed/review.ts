@@ -79,7 +79,7 @@ export async function readReview(session: Session, id: number, last?: Review): P
     last?.json ?? unless('ARGUMENTS_DROPPED', readArguments(session, ticket)),
     readParticipants(session, [...ids, ...approvers.flatMap(keysOf)]),
     readBudget(session, ticket),
-    findEqual(session, ticket, last?.equal),
+    findEqual(session, ticket),
   ]);
   const standing = standingOf(ticket, policies, session.id);
   if (standing.isAwaited && policy === undefined) throw new ProblemError('unverified');

@@ -1,6 +1,6 @@
 import { AFTER_ALL_EPOCHS, browserEpochStore, Proofs } from '@concordat/client/proofs';
 import { portablePrimitives } from '@concordat/crypto/portable';
-import { type Digest, genesisFromJson, protocolOf, swarmId as swarmIdOf } from '@concordat/protocol';
+import { type Digest, genesisFromJson, swarmId as swarmIdOf } from '@concordat/protocol';
 import {
   type AtRevision,
   createReadQuestion,
@@ -26,9 +26,7 @@ export interface Identity {
 export interface Session extends Identity {
   readonly swarmId: Digest;
   readonly server: Server;
-  /** Returns the protocol of the epoch that signed the latest read. */
-  protocol(): number;
-  /** Returns true if a party is a member in that epoch. */
+  /** Returns true if a party is a member in the epoch that signed the latest read. */
   hasParty(party: string): boolean;
   /** Resolves only with a result that a quorum has signed for this call. */
   read<R extends UnorderedRead>(read: R): Promise<AtRevision & Outcomes[R['op']]>;
@@ -61,5 +59,5 @@ export async function openSession(server: Server, identity: Identity): Promise<S
   }
   const hasParty = (party: string): boolean =>
     proofs.epochs.newest.table.members.some(({ nodeId }) => nodeId === party);
-  return { ...identity, swarmId, server, read, hasParty, protocol: () => protocolOf(proofs.epochs.newest.table) };
+  return { ...identity, swarmId, server, read, hasParty };
 }
