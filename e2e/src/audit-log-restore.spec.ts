@@ -11,57 +11,46 @@ type Status = AnswerOf<'get_log_status'>;
 let swarm: Swarm;
 afterEach(() => swarm.stop());
 
-it.each([2, 3])(
-  'the audit log records that entries were lost each time it is restored from an outdated export, in protocol version %i',
-  async (protocol) => {
-    swarm = await Swarm.start({ nodes: 1, protocol });
-    const { process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '100' }, 'logger');
-    const file = (name: string): string => join(swarm.folder, name);
-    const genesis = ['--genesis', file('genesis.json')];
-    const log = (...args: string[]) =>
-      concordat('audit', 'log', ...args, ...genesis, '--server', logger.url, '--witness', swarm.member(0).url);
-    const statusWhen = (what: string, holds: (status: Status) => boolean): Promise<Status> =>
-      until(what, async () => {
-        const status = (await logger.get('/api/v1/log/status')).body as Status;
-        return holds(status) ? status : undefined;
-      });
-    const logDecision = async (): Promise<Status> => {
-      const decided = sequenceOf(await swarm.member(0).decide('value'));
-      return statusWhen(
-        'the decision is witnessed',
-        ({ sequence, size, witnessed }) => sequence >= decided && witnessed?.size === size,
-      );
-    };
-    const runRequestedAppoint = async (): Promise<void> => {
-      const { damage } = await statusWhen('the logger asks for an appointment', ({ status }) => status === 'damaged');
-      const args = damage!.split('run: concordat ')[1]!.replace('DATE', '2999-01-01').split(' ');
-      expect(await concordat(...args, ...genesis, '--operator-key', file('operator.json'))).toMatchObject({
-        exitCode: 0,
-      });
-    };
+it('the audit log records that entries were lost each time it is restored from an outdated export', async () => {
+  swarm = await Swarm.start({ nodes: 1 });
+  const { process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '100' }, 'logger');
+  const file = (name: string): string => join(swarm.folder, name);
+  const genesis = ['--genesis', file('genesis.json')];
+  const log = (...args: string[]) =>
+    concordat('audit', 'log', ...args, ...genesis, '--server', logger.url, '--witness', swarm.member(0).url);
+  const statusWhen = (what: string, holds: (status: Status) => boolean): Promise<Status> =>
+    until(what, async () => {
+      const status = (await logger.get('/api/v1/log/status')).body as Status;
+      return holds(status) ? status : undefined;
+    });
+  const logDecision = async (): Promise<Status> => {
+    const decided = sequenceOf(await swarm.member(0).decide('value'));
+    return statusWhen(
+      'the decision is witnessed',
+      ({ sequence, size, witnessed }) => sequence >= decided && witnessed?.size === size,
+    );
+  };
 
-    logger.start();
-    const exported = await logDecision();
-    expect(await log('export', file('log.json'))).toMatchObject({ exitCode: 0 });
-    let last = await logDecision();
-    const gaps: object[] = [];
-    for (const restores of [1, 2]) {
-      gaps.push({ index: exported.size + gaps.length, log: last.log, size: last.size, root: last.root });
-      await logger.end('SIGKILL');
-      rmSync(file('logger/data'), { recursive: true });
-      expect(await log('import', file('log.json'), '--data', file('logger/data'))).toMatchObject({ exitCode: 0 });
-      logger.start();
-      if (protocol === 2) await runRequestedAppoint();
-      last = await logDecision();
-      expect(await log('verify', '--earlier', file('log.json'))).toMatchObject({
-        exitCode: 7,
-        body: { restores, gaps },
-      });
-    }
-
+  logger.start();
+  const exported = await logDecision();
+  expect(await log('export', file('log.json'))).toMatchObject({ exitCode: 0 });
+  let last = await logDecision();
+  const gaps: object[] = [];
+  for (const restores of [1, 2]) {
+    gaps.push({ index: exported.size + gaps.length, log: last.log, size: last.size, root: last.root });
     await logger.end('SIGKILL');
+    rmSync(file('logger/data'), { recursive: true });
+    expect(await log('import', file('log.json'), '--data', file('logger/data'))).toMatchObject({ exitCode: 0 });
     logger.start();
-    // The log has all five decisions, because the logger has fetched the lost ones again.
-    expect(await logDecision()).toMatchObject({ status: 'healthy', log: 'logger_restored_2', size: 5 + gaps.length });
-  },
-);
+    last = await logDecision();
+    expect(await log('verify', '--earlier', file('log.json'))).toMatchObject({
+      exitCode: 7,
+      body: { restores, gaps },
+    });
+  }
+
+  await logger.end('SIGKILL');
+  logger.start();
+  // The log has all five decisions, because the logger has fetched the lost ones again.
+  expect(await logDecision()).toMatchObject({ status: 'healthy', log: 'logger_restored_2', size: 5 + gaps.length });
+});

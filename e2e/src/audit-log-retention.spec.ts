@@ -72,7 +72,7 @@ async function appendRoutineEntries(): Promise<void> {
 
 beforeAll(async () => {
   const server = await startNatsServer({ binary: natsServerBinary(), storeDir: store });
-  swarm = await Swarm.start({ nodes: 1, protocol: 3, broker: server });
+  swarm = await Swarm.start({ nodes: 1, broker: server });
   broker = await connectToBroker({ servers: swarm.nats.url });
   const settings = { HEAD_INTERVAL_MS: '100', LOG_MEBIBYTES_MAX: '16' };
   ({ process: logger } = await swarm.createGuard('memory-logger', settings, 'logger'));
@@ -99,9 +99,9 @@ beforeAll(async () => {
     behavior_score: 0.5,
     reason: 'test',
   });
-  important = await until('the log has all four changes', async () => {
+  important = await until('the log has all six entries', async () => {
     const found = importantIn((await logger.get('/api/v1/log/entries?from=0')).body['entries'] as LogEntry[]);
-    return found.length === 4 ? found : undefined;
+    return found.length === 6 ? found : undefined;
   });
   await logger.end('SIGTERM');
   await appendRoutineEntries();
@@ -127,7 +127,7 @@ it("the audit log records a single operator's change of a namespace and of the m
 describe('after routine entries have exceeded the size limit of the audit log', () => {
   it('the status reports that only routine entries were dropped early', async () => {
     const { oldest, archived, dropped_early } = await settled();
-    expect([archived, dropped_early]).toEqual([4, { routine: oldest - 4 }]);
+    expect([archived, dropped_early]).toEqual([6, { routine: oldest - 6 }]);
   });
 
   it('`concordat audit log` shows, proves, exports and verifies the ticket and the changes', async () => {
@@ -139,7 +139,7 @@ describe('after routine entries have exceeded the size limit of the audit log', 
       body: { entry: important[0] },
     });
     expect(await exportImportant()).toMatchObject(important);
-    expect(await log('verify', file('log.json'))).toMatchObject({ exitCode: 0, body: { archived: 4 } });
+    expect(await log('verify', file('log.json'))).toMatchObject({ exitCode: 0, body: { archived: 6 } });
   });
 
   it('an import restores the ticket and the changes once, and copies the changes to JetStream', async () => {
@@ -152,8 +152,8 @@ describe('after routine entries have exceeded the size limit of the audit log', 
     logger.start();
     await settled();
     expect(await exportImportant()).toMatchObject(important);
-    await until('the stream is refilled', async () => (await streams.info(STREAM)).state.messages === 3);
-    const copied = await Promise.all([1, 2, 3].map((seq) => streams.getMessage(STREAM, { seq })));
+    await until('the stream is refilled', async () => (await streams.info(STREAM)).state.messages === 5);
+    const copied = await Promise.all([1, 2, 3, 4, 5].map((seq) => streams.getMessage(STREAM, { seq })));
     expect(copied.map((message) => message.json())).toEqual(
       important.filter(({ event }) => ticketNoteIn(event)?.about !== 'ticket'),
     );

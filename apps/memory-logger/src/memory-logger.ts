@@ -4,7 +4,7 @@ import { EpochFollower, clientOnBus } from '@concordat/client/internal';
 import type { VerifierPrimitives } from '@concordat/client/verify';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
-import { subjectsOf, type Epochs } from '@concordat/protocol';
+import { isServed, subjectsOf, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, StorageFailure } from '@concordat/storage';
 import { type LoggerPort, type Stoppage } from './api/log-api';
@@ -29,6 +29,7 @@ import { Pruner } from './log/pruner';
 import { Restores } from './log/restores';
 import { type RetentionBounds, type RetentionSettings } from './log/retention-bounds';
 import { StreamCopy } from './log/stream-copy';
+import { initChangesBookmark } from './log/ticket-position';
 import { Unwitnessed } from './log/unwitnessed';
 import { countedKindOf, type LoggerMetrics } from './metrics';
 import { PeriodicTask, type Schedule } from './periodic-task';
@@ -106,6 +107,7 @@ export class MemoryLogger implements LoggerPort {
       onEpoch: () => {
         logger.info({ epoch: this.follower.epochs.newest.epoch }, 'a new epoch has started');
         this.wake('epochs');
+        this.wakeFeeds();
       },
       onFailed: (reason) => logger.warn({ reason }, 'could not fetch new epochs'),
     });
@@ -147,13 +149,7 @@ export class MemoryLogger implements LoggerPort {
     this.roomBytes = diskRoom(options.settings.DATA_DIR);
     // On a full disk the logger waits, because the members still have the new tickets, and only it has the old ones.
     this.gate = new Gate(write, () => (this.roomBytes === 0 ? 1 : files.bytes / (2 * this.pruner.bounds.bytesMax)));
-    this.restores = new Restores({
-      identity,
-      files,
-      folder: options.settings.DATA_DIR,
-      table: () => this.epochs.newest.table,
-      now,
-    });
+    this.restores = new Restores({ identity, files, now });
     this.witness = new HeadWitness({
       identity,
       restores: this.restores,
@@ -238,6 +234,7 @@ export class MemoryLogger implements LoggerPort {
     if (reason !== undefined)
       logger.error({ reason }, 'the archive was damaged, and was rebuilt from its intact records');
     await this.restores.load();
+    await initChangesBookmark(this.files, genesis);
     const position = await findPosition(this.files);
     const feed = new DecisionFeed(
       {
@@ -249,7 +246,7 @@ export class MemoryLogger implements LoggerPort {
           await savePosition(this.files, at);
         },
         onFailed: (reason) => {
-          logger.warn({ reason }, 'could not log decisions');
+          if (!this.isMigrating) logger.warn({ reason }, 'could not log decisions');
           this.running.get('decisions')?.resetBackoff();
         },
       },
@@ -386,7 +383,7 @@ export class MemoryLogger implements LoggerPort {
         this.wake('check');
       }
       if (this.files.bytes > this.pruner.bounds.bytesMax) this.wake('upkeep');
-      return this.witness.propose();
+      return !this.isMigrating && this.witness.propose();
     }
     this.gate.close();
     this.wake('alarm');
@@ -439,6 +436,11 @@ export class MemoryLogger implements LoggerPort {
   private get members() {
     const { table, f } = this.follower.epochs.newest;
     return { nodeIds: table.members.map(({ nodeId }) => nodeId), f };
+  }
+
+  /** True if the newest known epoch has a protocol under which members reject most calls. */
+  private get isMigrating(): boolean {
+    return !isServed(this.epochs.newest.table);
   }
 
   private get logTime(): number {

@@ -5,7 +5,7 @@ import { isBlsSignature, nativeHash, verifierPrimitives } from '@concordat/crypt
 import { encodeEvidence, evidenceId, evaluateForIsolation } from '@concordat/evidence';
 import { NoteReader, NoteWriter, type ProtectionLevel, type Response, type GuardAuthority } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
-import { type Committee, errorMessage, fromBase64Url, subjectsOf, supports, toBase64Url } from '@concordat/protocol';
+import { type Committee, errorMessage, fromBase64Url, isServed, subjectsOf, toBase64Url } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceHealth, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { changeId } from '@concordat/shared-state';
 import { z } from 'zod';
@@ -178,7 +178,7 @@ export class Orchestrator {
     this.every(STATUS_EVERY_MS, () => this.publishStatus());
     this.auditSoon();
     this.every(SCAN_EVERY_MS, async () => {
-      if (supports(this.committee.table, 'pendingChanges')) await this.approved.poll();
+      if (isServed(this.committee.table)) await this.approved.poll();
     });
   }
 
@@ -228,8 +228,7 @@ export class Orchestrator {
     const { epoch, table } = this.committee;
     this.options.logger.info({ epoch }, 'a new epoch has started');
     this.responder.onEpoch(table.members);
-    // Operators cannot change before protocol 3.
-    if (supports(table, 'operatorChanges') && epoch > this.progress.epoch) this.saveProgress({ epoch });
+    if (epoch > this.progress.epoch) this.saveProgress({ epoch });
   }
 
   private saveProgress(change: Partial<Progress>): void {
@@ -351,8 +350,13 @@ export class Orchestrator {
   /** Schedules the next audit. The delay is looked up each time, because the protection level may change. */
   private auditSoon(): void {
     if (this.isStopped) return;
-    const look = (): void => void this.audit.auditNewest().finally(() => this.auditSoon());
-    this.timers[2] = setTimeout(look, POLICIES[this.level].auditEveryMs);
+    const look = async (): Promise<void> => {
+      // A certificate of an unknown epoch would count as invalid.
+      await this.follower.catchUp();
+      await this.audit.auditNewest();
+      this.auditSoon();
+    };
+    this.timers[2] = setTimeout(() => void look(), POLICIES[this.level].auditEveryMs);
   }
 
   private onFailed(error: unknown): void {

@@ -29,11 +29,18 @@ export const AUDIT_TICKETS = [
     killers: [test('shared-state/access-history')],
   },
   {
-    name: 'access-skipped-at-upgrade',
+    name: 'logger-reads-during-migration',
     section: '12',
-    rule: 'The logger misses no audited request at an upgrade.',
-    patches: [patch('memory-logger/feeds/ticket-feed', 'pages !== this.currentPages', 'false')],
+    rule: 'The logger reads no history until the swarm has migrated.',
+    patches: [patch('memory-logger/feeds/ticket-feed', '!isServed(follower.epochs.newest.table) || ', '')],
     killers: [test('memory-logger/feeds/ticket-feed')],
+  },
+  {
+    name: 'logger-skips-unread-changes',
+    section: '12',
+    rule: "Only a log of release 0.2.0 continues the operators' changes at the revision of its tickets.",
+    patches: [patch('memory-logger/log/ticket-position', " && (await files.bookmark('tickets')) !== undefined", '')],
+    killers: [test('memory-logger/log/ticket-position')],
   },
   {
     name: 'deleted-start-signed',

@@ -11,7 +11,7 @@ export interface Credentials {
 
 /**
  * Returns the logger's signed appointment, and the epoch chain up to the first member table that accepts the logger.
- * If the genesis accepts it, there is no chain, so verifiers of earlier releases can read the result.
+ * If the genesis accepts it, there is no chain.
  */
 export function credentialsOf(
   { nodeId, swarmId, genesis, signer, appointment }: GuardIdentity,

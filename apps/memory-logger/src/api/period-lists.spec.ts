@@ -78,7 +78,7 @@ describe('an unsure ticket', () => {
     expect(() => verified(values.slice(0, -1))).toThrow('the end of the list is missing');
   });
 
-  it('is not sent to a caller of release 0.5.0, which also gets no new field', async () => {
+  it('is not sent without `with_open`, and neither are the times of the list', async () => {
     const { page, entries } = await log.api().tickets({ from: 0, with_open: false, with_names: false });
     expect([entries.length, Object.keys(page.value).sort()]).toEqual([1, ['from', 'indexes', 'next', 'query', 'root']]);
   });

@@ -2,7 +2,7 @@ import { isRunning, type TicketNote } from '@concordat/audit-log';
 import { StateError, type SwarmClient } from '@concordat/client';
 import { type EpochFollower, ticketReceipt } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
-import { clientId, supports, type Digest, errorMessage, fromBase64Url, namedOperators } from '@concordat/protocol';
+import { clientId, type Digest, errorMessage, fromBase64Url, namedOperators } from '@concordat/protocol';
 import { type ServiceLogger } from '@concordat/service';
 import { type Change, fullName, isFinal, type Ticket } from '@concordat/shared-state';
 import { clientIdsIn } from '@concordat/shared-state/display-names';
@@ -75,13 +75,11 @@ export class NoteDetails {
 
   /** Returns the names of all clients and operators. It omits the clients if the members do not respond. */
   async allNames(): Promise<string[]> {
-    const { client, follower, logger } = this.options;
-    const clients = supports(follower.epochs.newest.table, 'admittedClients')
-      ? await client.clients.list({}, LIST_CALL).catch((error: unknown) => {
-          logger.warn({ reason: errorMessage(error) }, 'could not read the names of the clients');
-          return [];
-        })
-      : [];
+    const { client, logger } = this.options;
+    const clients = await client.clients.list({}, LIST_CALL).catch((error: unknown) => {
+      logger.warn({ reason: errorMessage(error) }, 'could not read the names of the clients');
+      return [];
+    });
     const names = clients.flatMap(({ party, name, person = name }) =>
       [name, person].map((each) => fullName({ party, name: each })),
     );
@@ -113,15 +111,11 @@ export class NoteDetails {
   }
 
   private async namesOf(ids: readonly string[]): Promise<Record<'names' | 'persons', ReadonlyMap<string, string>>> {
-    const { client, follower } = this.options;
-    const { table } = follower.epochs.newest;
     const names = new Map<string, string>();
     const persons = new Map<string, string>();
     if (ids.length === 0) return { names, persons };
     for (const [id, name] of this.operatorNames()) names.set(id, name);
-    const clients = supports(table, 'admittedClients')
-      ? await this.optional('names', client.clients.getMany(ids, CALL))
-      : [];
+    const clients = await this.optional('names', this.options.client.clients.getMany(ids, CALL));
     for (const [at, each] of (clients ?? []).entries()) {
       if (each === null) continue;
       const { party, name, person = name } = each;

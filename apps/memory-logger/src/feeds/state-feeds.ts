@@ -1,7 +1,6 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { type SwarmClient } from '@concordat/client';
 import { type AttestedPagesOptions } from '@concordat/client/internal';
-import { supports } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceLogger } from '@concordat/service';
 import { type AuditLogFiles } from '@concordat/storage';
 import { loggedOpenTickets } from '../log/open-tickets';
@@ -51,11 +50,8 @@ export function createTicketFeed(
     confirmedEpoch: () => client.confirmedEpoch(),
     findPlace: () => findRevision(files, of),
     settle: async (revision) => {
-      // No change is applied before protocol 3, so those revisions must not count as a gap after an upgrade.
-      const hasNoChanges = !supports(follower.epochs.newest.table, 'pendingChanges');
       await parts.flush();
       await rememberRevision(files, revision, of);
-      if (hasNoChanges) await rememberRevision(files, revision, 'changes');
     },
   });
 }

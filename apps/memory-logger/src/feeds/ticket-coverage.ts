@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Ask, type SwarmClient } from '@concordat/client';
-import { type Committee, errorMessage, supports } from '@concordat/protocol';
+import { type Committee, errorMessage } from '@concordat/protocol';
 import { z } from 'zod';
 
 /** The dependencies of a TicketCoverage. */
@@ -42,7 +42,7 @@ export class TicketCoverage {
     try {
       const signal = AbortSignal.timeout(waitMs);
       const time = await this.membersTime();
-      if (supports(this.options.committee().table, 'sharedState')) await this.awaitCurrentRevision(signal);
+      await this.awaitCurrentRevision(signal);
       this.until = time;
       return { until: time, isCurrent: true };
     } catch (error) {

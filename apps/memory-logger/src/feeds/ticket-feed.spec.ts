@@ -1,7 +1,7 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { type Ask, RefusedRequest } from '@concordat/client';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
-import { createEpochTable, digest, Epochs, nodeId, toBase64Url } from '@concordat/protocol';
+import { createEpochTable, digest, Epochs, nodeId, toBase64Url, OLDEST_SERVED_PROTOCOL } from '@concordat/protocol';
 import { attestedBytes, type Change, type WatchQuestion } from '@concordat/shared-state';
 import { TicketFeed } from './ticket-feed';
 
@@ -48,7 +48,10 @@ const gone = (compacted: number): never => {
  * Returns a ticket feed that has logged all changes up to revision 1, and its fake swarm. If `lie` is given, the first
  * member that the feed queries responds with the result of `lie`.
  */
-function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number) => object } = {}) {
+function begun({
+  protocol = OLDEST_SERVED_PROTOCOL,
+  lie,
+}: { protocol?: number; lie?: (after: number) => object } = {}) {
   const swarm = {
     changes: [2, 4].map(changeAt),
     revision: 5,
@@ -218,19 +221,17 @@ it('the audit logger fetches ticket changes again if the audit log became unwrit
   expect(logged()).toEqual([2, 4]);
 });
 
-it('the audit logger does not ask for ticket changes in protocol version 1, which has no tickets', async () => {
-  const { swarm, feed, failures } = begun({ protocol: 1 });
-  expect([await feed.pull(), swarm.asked, failures]).toEqual([false, 0, []]);
+it('the audit logger does not ask for ticket changes until the swarm has migrated', async () => {
+  const { swarm, feed, failures } = begun({ protocol: 5 });
+  expect([await feed.pull(), swarm.asked, failures, feed.isBehind]).toEqual([false, 0, [], true]);
 });
 
-it('the audit logger logs an admission that directly follows an upgrade to protocol 5', async () => {
-  const epochsOf = (protocol: number) => new Epochs(nativeHash, createEpochTable({ members, protocol }));
-  const follower = { epochs: epochsOf(4), catchUp: () => Promise.resolve() };
+it("the audit logger logs an admission with the operators' changes", async () => {
+  const follower = { epochs: new Epochs(nativeHash, createEpochTable({ members })), catchUp: () => Promise.resolve() };
   const admission: Change = { kind: 'terms', key: '~access/admit_client', revision: 3, value: '{"party":"n0"}' };
   const notes: TicketNote[] = [];
   const ask: Ask = (_verb, question) => {
     const { of } = question as WatchQuestion;
-    follower.epochs = epochsOf(5);
     return Promise.resolve(signed(1, 3, of === 'access' ? [admission] : [], [1, 2], of));
   };
   await new TicketFeed({

@@ -1,6 +1,6 @@
 import { type TicketNote } from '@concordat/audit-log';
 import { AttestedPages, type AttestedPagesOptions } from '@concordat/client/internal';
-import { errorMessage, supports } from '@concordat/protocol';
+import { errorMessage, isServed } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { changeNoteOf } from './change-note';
 import { type NoteDetails } from './note-details';
@@ -8,10 +8,10 @@ import { ticketNoteOf } from './ticket-note';
 import { type TicketRecovery } from './ticket-recovery';
 
 /** The dependencies of a TicketFeed. */
-export interface TicketFeedOptions extends AttestedPagesOptions {
+export interface TicketFeedOptions extends Omit<AttestedPagesOptions, 'of'> {
   readonly of: keyof typeof SOURCES;
   readonly details: Pick<NoteDetails, 'complete'>;
-  /** Finds the last revision that the log covers. Called once, and only if the swarm's protocol has this part. */
+  /** Finds the last revision that the log covers. Called once. */
   readonly findPlace: () => Promise<number>;
   /** Returns the notes that correct the log's open tickets at a revision. Called at the start, and after each gap. */
   readonly repair?: (revision: number) => Promise<readonly TicketNote[]>;
@@ -26,9 +26,10 @@ export interface TicketFeedOptions extends AttestedPagesOptions {
   readonly onFailed: (reason: string) => void;
 }
 
+/** The part `access` has the changes and the audited requests. */
 const SOURCES = {
-  tickets: { feature: 'sharedState', noteOf: ticketNoteOf, gap: 'gap' },
-  changes: { feature: 'pendingChanges', noteOf: changeNoteOf, gap: 'change-gap' },
+  tickets: { part: 'tickets', noteOf: ticketNoteOf, gap: 'gap' },
+  changes: { part: 'access', noteOf: changeNoteOf, gap: 'change-gap' },
 } as const;
 /** A member may have cut a page whose changes have this size as JSON. */
 const FULL_PAGE_BYTES = BOUNDS.answerBytes / 2;
@@ -45,18 +46,14 @@ export class TicketFeed {
   private isRepairDue = true;
   private hasCaughtUp = false;
   private readonly pages: AttestedPages;
-  /** The same part from protocol 5 on, in which the changes include the audited requests. */
-  private readonly auditedPages: AttestedPages;
 
   constructor(private readonly options: TicketFeedOptions) {
-    this.pages = new AttestedPages(options);
-    this.auditedPages = options.of === 'changes' ? new AttestedPages({ ...options, of: 'access' }) : this.pages;
+    this.pages = new AttestedPages({ ...options, of: SOURCES[options.of].part });
   }
 
   /** True if the feed has a backlog, or cannot fetch or log changes. */
   get isBehind(): boolean {
-    const { of, follower, mayRecord } = this.options;
-    return supports(follower.epochs.newest.table, SOURCES[of].feature) && !(this.hasCaughtUp && mayRecord());
+    return !(this.hasCaughtUp && this.options.mayRecord());
   }
 
   /** Returns true if the log has all changes up to a revision on disk, or a gap in their place. */
@@ -110,7 +107,8 @@ export class TicketFeed {
   private async logNextPage(): Promise<boolean> {
     const { follower, findPlace, mayRecord, record, settle, onFailed } = this.options;
     const source = SOURCES[this.options.of];
-    if (!supports(follower.epochs.newest.table, source.feature) || !mayRecord()) return false;
+    // Until the swarm has migrated, the details of a note cannot be read.
+    if (!isServed(follower.epochs.newest.table) || !mayRecord()) return false;
     const after = (this.after ??= await findPlace());
     const page = await this.fetchNotes(after).catch((error: unknown) => {
       this.hasCaughtUp = false;
@@ -127,16 +125,9 @@ export class TicketFeed {
     return true;
   }
 
-  private get currentPages(): AttestedPages {
-    return supports(this.options.follower.epochs.newest.table, 'accessHistory') ? this.auditedPages : this.pages;
-  }
-
   private async fetchNotes(after: number): Promise<{ after: number; revision: number; notes: TicketNote[] }> {
     const { of, details } = this.options;
-    const pages = this.currentPages;
-    const { changes, ...range } = await pages.nextPage(after);
-    // The response has revealed an upgrade, so the page may have skipped audited requests.
-    if (pages !== this.currentPages) return this.fetchNotes(after);
+    const { changes, ...range } = await this.pages.nextPage(after);
     const isFull = Buffer.byteLength(JSON.stringify(changes)) >= FULL_PAGE_BYTES;
     if (isFull) this.hasCaughtUp = false;
     const notes = await details.complete(changes.map((change) => ({ change, note: SOURCES[of].noteOf(change) })));

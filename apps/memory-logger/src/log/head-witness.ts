@@ -14,8 +14,8 @@ import { type Restores } from './restores';
 
 /** The dependencies of a HeadWitness. */
 export interface HeadWitnessOptions {
-  readonly identity: Pick<GuardIdentity, 'nodeId' | 'swarmId' | 'signer'>;
-  readonly restores: Pick<Restores, 'count' | 'logName' | 'appointment'>;
+  readonly identity: Pick<GuardIdentity, 'nodeId' | 'swarmId' | 'signer' | 'appointment'>;
+  readonly restores: Pick<Restores, 'count' | 'logName'>;
   readonly log: { readonly chain: LogChain; readonly durableSize: number };
   readonly ask: Ask;
   /** Returns the members to query, and the number f of them that may be Byzantine. */
@@ -97,14 +97,13 @@ export class HeadWitness {
    */
   async propose(): Promise<boolean> {
     const { ask, identity, log, restores } = this.options;
-    const { swarmId, signer } = identity;
+    const { swarmId, signer, appointment } = identity;
     const { durableSize: size } = log;
     const from = this.last?.size ?? 0;
     if (size <= from) return false;
     const { tree } = log.chain;
     const head: LogHead = { log: restores.logName, size, root: toHex(tree.root(size)) };
     const proof = from === 0 ? [] : tree.consistency(from, size).map(toHex);
-    const { appointment } = restores;
     try {
       await ask('cluster.witness', {
         head: signHead(swarmId, head, signer),

@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type LogEvent, ticketEvent } from '@concordat/audit-log';
 import { nativeHash } from '@concordat/crypto';
+import { createEpochTable, nodeId } from '@concordat/protocol';
 import { AuditLogFiles } from '@concordat/storage';
 import { Gate } from './gate';
 import { findPosition, savePosition } from './decision-position';
-import { findRevision, rememberRevision } from './ticket-position';
+import { findRevision, initChangesBookmark, rememberRevision } from './ticket-position';
 
 let folder: string;
 let files: AuditLogFiles;
@@ -58,6 +59,39 @@ it('the audit logger saves separate resume positions for decisions and tickets',
   await rememberRevision(files, 7);
   await write(ticketEvent({ about: 'gap', from: 8, through: 20 }));
   expect([await findPosition(files), await findRevision(files)]).toEqual([{ next: 4, time: 3 }, 20]);
+});
+
+describe("the position in the operators' changes, in a swarm that was founded on protocol 2,", () => {
+  const members = [{ nodeId: nodeId('n0'), publicKey: new Uint8Array(32) }];
+  async function positionAfterStart(protocol = 2): Promise<number> {
+    await initChangesBookmark(files, { table: createEpochTable({ members, protocol }) });
+    return findRevision(files, 'changes');
+  }
+
+  it('is that of the tickets in a log of release 0.2.0, and does not follow them afterwards', async () => {
+    await rememberRevision(files, 7);
+    await write(resumed(8));
+    expect([await positionAfterStart(3), await positionAfterStart()]).toEqual([0, 8]);
+    await rememberRevision(files, 20);
+    expect(await positionAfterStart()).toBe(8);
+  });
+
+  it('stays at the beginning if a new logger has read only tickets before its restart', async () => {
+    await positionAfterStart();
+    await rememberRevision(files, 7);
+    expect(await positionAfterStart()).toBe(0);
+  });
+
+  it('stays at the beginning in an imported log, which may be from any release', async () => {
+    await write(resumed(8));
+    expect(await positionAfterStart()).toBe(0);
+  });
+
+  it('is that of the last logged change if only its bookmark is lost', async () => {
+    await write(ticketEvent({ about: 'change-gap', from: 1, through: 3 }));
+    await rememberRevision(files, 7);
+    expect(await positionAfterStart()).toBe(3);
+  });
 });
 
 it('the audit logger writes all ticket changes that it has already fetched, even if the log reaches its size limit partway', () => {

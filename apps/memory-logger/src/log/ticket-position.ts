@@ -1,5 +1,5 @@
 import { validateAgainstHeads, readEntry, TICKET_SOURCE, ticketNoteIn } from '@concordat/audit-log';
-import { toHex } from '@concordat/protocol';
+import { type Genesis, supports, toHex } from '@concordat/protocol';
 import { type AuditLogFiles } from '@concordat/storage';
 import { z } from 'zod';
 import { newestFinding } from './newest-finding';
@@ -36,6 +36,18 @@ export async function rememberRevision(files: AuditLogFiles, revision: number, o
 export async function findRevision(files: AuditLogFiles, of: Source = 'tickets'): Promise<number> {
   const { revision, size } = await remembered(files, of);
   return (await newestFinding(files, size, (text) => revisionIn(text, of))) ?? revision;
+}
+
+/**
+ * Gives the feed of changes its first bookmark, in a swarm that was founded without pending changes. Release 0.2.0 had no
+ * such feed. The revisions that it read contain no change, so their compaction must not count as a gap. Call this before
+ * the feeds start, so that a bookmark of tickets without one of changes can only be from that release.
+ */
+export async function initChangesBookmark(files: AuditLogFiles, { table }: Pick<Genesis, 'table'>): Promise<void> {
+  if (supports(table, 'pendingChanges') || (await files.bookmark('changes')) !== undefined) return;
+  const logged = await findRevision(files, 'changes');
+  const isBeforeChanges = logged === 0 && (await files.bookmark('tickets')) !== undefined;
+  await rememberRevision(files, isBeforeChanges ? await findRevision(files) : logged, 'changes');
 }
 
 async function remembered(files: AuditLogFiles, of: Source): Promise<Position> {

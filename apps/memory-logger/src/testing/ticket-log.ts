@@ -44,7 +44,7 @@ const keys = [0, 1, 2, 3].map(newSigner);
 const operator = newSigner();
 const signer = newSigner();
 const members = keys.map(({ publicKey }, at) => ({ nodeId: nodeId(`n${at}`), publicKey }));
-const table = createEpochTable({ members, protocol: 5, operators: [operator.publicKey] });
+const table = createEpochTable({ members, operators: [operator.publicKey] });
 const genesis: Genesis = { swarm: 'test', random: ZERO_DIGEST, table };
 const id = swarmId(nativeHash, genesis);
 const epochs = new Epochs(nativeHash, genesis.table);
