@@ -45,7 +45,9 @@ export const FRAMEWORKS = [
     section: '15',
     rule: 'A resumed call that may have run does not run again.',
     patches: [patch(LOOKUP, 'all.find(hasStarted)', 'undefined')],
-    killers: [test(LOOKUP, 'does not repeat a resumed call whose history has changed since it ran')],
+    killers: [
+      test(LOOKUP, "finds a conversation's run from before a migration, whose key names another version of the tool"),
+    ],
   },
   {
     name: 'adapter-takes-unmarked-result',

@@ -77,9 +77,9 @@ describe('the ticket of a tool call', () => {
     }
     scene.link.upgrade();
     store = mkdtempSync(join(store, 'empty-'));
+    await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
     await expect(gateWith().run(callIn('b'), effect)).rejects.toMatchObject(unavailable());
     await expect(gateWith({}, 'Pays now.').run(callIn('b'), effect)).rejects.toMatchObject(REUSED);
-    await expect(gateWith().run({ ...callIn('trimmed'), ...RESUMED }, effect)).rejects.toMatchObject(REUSED);
   });
 
   it("does not repeat such a call if its run has shrunk, and had a conversation's own key", async () => {
