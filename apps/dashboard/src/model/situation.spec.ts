@@ -51,6 +51,13 @@ describe("the dashboard's text summary of the cluster status", () => {
       'a versus b',
     ],
     [
+      'a migration that waits for members',
+      swarm(4, { 0: down, 1: down }, { problems: [{ code: 'migrating', message: 'it lacks node-0' }] }),
+      'care',
+      'The swarm is migrating',
+      'it lacks node-0',
+    ],
+    [
       'a logger that does not log',
       swarm(4, { 1: down }, { problems: [{ code: 'log_not_written', message: 'the logger is frozen' }] }),
       'bad',

@@ -96,6 +96,8 @@ export function situationOf(answer: PageAnswer | undefined, connection: Connecti
   if (status === null) return UNREACHABLE;
   const [split] = messagesOf(status, 'states_differ', 'checkpoint_blocked');
   if (split !== undefined) return { tone: 'bad', headline: 'The members report different states', detail: split };
+  const [migration] = messagesOf(status, 'migrating');
+  if (migration !== undefined) return { tone: 'care', headline: 'The swarm is migrating', detail: migration };
   const margin = faultMargin(status);
   if (margin.missing > 0) return stopped(status, margin);
   const members = deciding(status, margin);
