@@ -65,16 +65,13 @@ from .tickets.client import Tickets
 from .tickets.executor import (
     AsyncTicketedCall,
     EffectContext,
-    Guarded,
-    GuardedResult,
     TicketedCall,
     TicketedResult,
-    guarded,
     with_ticket,
 )
 from .tickets.files import file_store
 from .tickets.postgres import postgres_store
-from .tickets.receipts import verify_grant, verify_leave, verify_receipt
+from .tickets.receipts import verify_grant, verify_receipt
 from .tickets.sqlite import sqlite_store
 from .tickets.stores import EffectError, StoredGrant, StoredOutcome, TicketStore, TicketTable, transaction_store
 from .values import JsonText
@@ -139,6 +136,7 @@ __all__ = [
     "Policy",
     "QuotaReport",
     "Quotas",
+    "Refused",
     "State",
     "StateError",
     "Status",
@@ -177,10 +175,4 @@ __all__ = [
     "verify_key",
     "verify_receipt",
     "with_ticket",
-    # Deprecated aliases. docs/older-releases.md lists their replacements.
-    "Guarded",
-    "GuardedResult",
-    "Refused",
-    "guarded",
-    "verify_leave",
 ]

@@ -23,11 +23,6 @@ class SwarmError(Exception):
         """Whether the failure may be temporary, so that the call can be retried."""
         return self.status in (0, 429, 502, 503, 504) and (self.status, self.code) != (0, "UNKNOWN_OUTCOME")
 
-    @property
-    def passes(self) -> bool:
-        """Deprecated: use `is_retryable`."""
-        return self.is_retryable
-
     def __reduce__(self) -> tuple[type[SwarmError], tuple[int, str, str, Any]]:
         return type(self), (self.status, self.code, self.message, self.details)
 
@@ -76,4 +71,4 @@ def well_formed(what: str) -> Iterator[None]:
 
 
 Refused = VerificationError
-"""Deprecated: use `VerificationError`."""
+"""Another name of `VerificationError`."""

@@ -22,8 +22,8 @@ class AsyncCalls(unittest.TestCase):
         missing = [
             name for one, other in [*pairs, (swarm.blocking, swarm)] for name in dir(one) if not hasattr(other, name)
         ]
-        # `tickets.ask` is deprecated, and the others are settings.
-        self.assertEqual([name for name in missing if name[0] != "_"], ["ask", "genesis", "key", "servers", "token"])
+        # These are settings.
+        self.assertEqual([name for name in missing if name[0] != "_"], ["genesis", "key", "servers", "token"])
 
     def test_one_client_serves_several_event_loops(self) -> None:
         swarm = AsyncSwarm(Member(self).url, genesis=GENESIS)

@@ -1,36 +1,13 @@
-"""Tests that the public API is documented, and that its deprecated names still work."""
+"""Tests that the public API is documented."""
 
 from __future__ import annotations
 
 import ast
-import importlib
 import inspect
 import unittest
 from collections.abc import Iterator
-from typing import Any
 
 import concordat_client
-from concordat_client import StateError, StoredGrant, StoredOutcome, SwarmError, Tickets, file_store, sqlite_store
-
-from .ticket_fakes import folder_of
-
-# Module, deprecated name, current name.
-ALIASES = [
-    ("", "Guarded", "TicketedCall"),
-    ("", "GuardedResult", "TicketedResult"),
-    ("", "Refused", "VerificationError"),
-    ("", "guarded", "with_ticket"),
-    ("", "verify_leave", "verify_grant"),
-    (".errors", "Refused", "VerificationError"),
-    (".tickets.arguments", "deed_digest", "action_digest"),
-    (".tickets.executor", "Guarded", "TicketedCall"),
-    (".tickets.executor", "GuardedResult", "TicketedResult"),
-    (".tickets.executor", "guarded", "with_ticket"),
-    (".tickets.receipts", "verify_leave", "verify_grant"),
-    (".tickets.stores", "Ended", "StoredOutcome"),
-    (".tickets.stores", "StoredLeave", "StoredGrant"),
-    (".tickets.stores", "stored_leave", "stored_grant"),
-]
 
 
 def undocumented(source: str) -> Iterator[str]:
@@ -58,23 +35,6 @@ class Docstrings(unittest.TestCase):
         self.assertEqual(list(undocumented(source)), ["A", "A.b"])
 
 
-class DeprecatedNames(unittest.TestCase):
-    def test_each_deprecated_name_is_an_alias_of_the_current_name(self) -> None:
-        for path, old, new in ALIASES:
-            module = importlib.import_module(f"concordat_client{path}")
-            with self.subTest(f"{path}.{old}"):
-                self.assertIs(getattr(module, old), getattr(module, new))
-                self.assertTrue(path or old in concordat_client.__all__)
-        self.assertIs(Tickets.ask, Tickets.request)
-
-    def test_the_error_attribute_named_passes_equals_is_retryable(self) -> None:
-        errors = SwarmError(503, "BEHIND", ""), SwarmError(400, "INVALID_FIELD", ""), StateError(503, "BEHIND", "")
-        self.assertEqual([each.passes for each in errors], [True, False, False])
-        self.assertEqual([each.is_retryable for each in errors], [True, False, False])
-
-    def test_stores_accept_the_keyword_leave_as_an_alias_of_grant(self) -> None:
-        done = StoredOutcome(outcome="done", cost=1)
-        stores: list[Any] = [file_store(folder_of(self)), sqlite_store(folder_of(self) / "bank.db")]
-        for store in stores:
-            self.assertEqual(store.once(leave=StoredGrant("t"), work=lambda _: done), done)
-            self.assertEqual(store.once(grant=StoredGrant("t"), work=self.fail), done)
+class Names(unittest.TestCase):
+    def test_refused_is_another_name_of_verification_error(self) -> None:
+        self.assertIs(concordat_client.Refused, concordat_client.VerificationError)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from ..state.errors import refusal
 from ..tickets.answers import Ticket
-from ..tickets.marker_format import caller_id_of as caller_id_of
 from ..tickets.outcomes import REASON_BYTES_MAX
 from .action_call import ActionCall
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ..state.errors import StateError
 from ..tickets.answers import Ticket
 from ..tickets.client import Tickets
+from ..tickets.marker_format import caller_id_of
 from ..tickets.ticket_states import (
     effective_cost,
     has_run,
@@ -20,7 +21,7 @@ from ..tickets.ticket_states import (
 from .action_call import ActionCall
 from .earlier_runs import EarlierRuns
 from .equal_tickets import parsed_arguments
-from .purpose import caller_id_of, purpose_of
+from .purpose import purpose_of
 
 OTHER_ACTION = (
     "for other arguments or another cost, so this call did not run: for a new action, choose a new ticket key"

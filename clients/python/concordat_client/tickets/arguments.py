@@ -109,7 +109,3 @@ def _encoded(field: str, text: object, encoding: str) -> bytes:
     if not isinstance(text, str) or re.search("[\ud800-\udfff]", text):
         raise refusal("INVALID_FIELD", f"{field}: must be a string without unpaired surrogates")
     return text.encode(encoding)
-
-
-deed_digest = action_digest
-"""Deprecated: use `action_digest`."""

@@ -167,9 +167,6 @@ class Tickets:
             return self._ticket("ask", timeout, digest=digest, **fields)
         return ask_with_arguments(self._session(), fields, text, digest, timeout)
 
-    ask = request
-    """Deprecated: use `request`."""
-
     def get(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> Ticket:
         """Returns a ticket's current state. Raises StateError UNKNOWN_TICKET if it does not exist."""
         return self._ticket("get_ticket", timeout, ticket=id_of(ticket))

@@ -183,13 +183,3 @@ def with_ticket(
         return awaited if is_async(effect) or isinstance(swarm, AsyncSwarm) else call
 
     return decorate
-
-
-guarded = with_ticket
-"""Deprecated: use `with_ticket`."""
-
-Guarded = TicketedCall
-"""Deprecated: use `TicketedCall`."""
-
-GuardedResult = TicketedResult
-"""Deprecated: use `TicketedResult`."""

@@ -27,7 +27,6 @@ from .stores import (
     StoredOutcome,
     TicketRecord,
     TicketStore,
-    accepts_deprecated_keyword,
     check_same_store,
     marker_of,
 )
@@ -155,7 +154,6 @@ class _FileStore:
         self.markers = MarkerFiles(folder)
         self.pruning = FilePruning(folder, self.markers)
 
-    @accepts_deprecated_keyword
     def once(self, grant: StoredGrant, work: Callable[[None], StoredOutcome]) -> StoredOutcome | None:
         check_same_store(self._folder, self.id, _id_in(self._folder))
         return _TicketFiles(self._folder, grant).once(work)

@@ -121,7 +121,3 @@ def verify_grant(
     if error is not None:
         raise UnprovenError(error)
     return ticket
-
-
-verify_leave = verify_grant
-"""Deprecated: use `verify_grant`."""

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import abc
-import functools
 import json
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
-from typing import Any, Literal, NamedTuple, Protocol, TypedDict, TypeVar, Union, cast
+from typing import Any, Literal, NamedTuple, Protocol, TypedDict, Union, cast
 
 from ..encoding import sha256
 from .answers import End, Ticket
@@ -108,21 +107,6 @@ def stored_grant(swarm_id: str, ticket: Ticket) -> StoredGrant:
     swarm = swarm_id[:32]
     fence = Fence(f"{swarm}-{sha256(ticket['resource'].encode()).hex()[:32]}", ticket["fence"] or 0)
     return StoredGrant(f"{swarm}-{ticket['id']}", fence if ticket["exclusive"] else None)
-
-
-_Once = TypeVar("_Once", bound=Callable[..., Any])
-
-
-def accepts_deprecated_keyword(once: _Once) -> _Once:
-    """Lets a store's `once` accept `leave=`, the deprecated name of its parameter `grant`."""
-
-    @functools.wraps(once)
-    def call(*args: Any, **keywords: Any) -> Any:
-        if "leave" in keywords and "grant" not in keywords:
-            keywords["grant"] = keywords.pop("leave")
-        return once(*args, **keywords)
-
-    return cast(_Once, call)
 
 
 def check_same_store(location: object, opened: str, found: str | None) -> None:
@@ -335,7 +319,6 @@ class TransactionStore:
         self._table = table
         self._marks_begun = marks_begun
 
-    @accepts_deprecated_keyword
     def once(self, grant: StoredGrant, work: Callable[[Any], StoredOutcome]) -> StoredOutcome | None:
         def effect(transaction: Any) -> StoredOutcome:
             with self._keeping_settings(transaction):
@@ -373,13 +356,3 @@ def transaction_store(table: TicketTable) -> TicketStore:
     store always knows whether it did.
     """
     return TransactionStore(_UserTable(table), marks_begun=False)
-
-
-Ended = StoredOutcome
-"""Deprecated: use `StoredOutcome`."""
-
-StoredLeave = StoredGrant
-"""Deprecated: use `StoredGrant`."""
-
-stored_leave = stored_grant
-"""Deprecated: use `stored_grant`."""
