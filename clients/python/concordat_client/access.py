@@ -113,6 +113,11 @@ class Access:
         is_proven = server in self._others or (server in self._members and not self.token)
         return self._prover.id if self._prover and is_proven else None
 
+    def reader_field(self, server: str) -> dict[str, str]:
+        """Names the client in an unordered read or a watch, so that all members filter alike (specification 17.7)."""
+        reader = self.proven_id(server)
+        return {} if reader is None else {"reader": reader}
+
     def is_optional(self, server: str) -> bool:
         """Returns whether this address may not know the key, although the client's token is valid elsewhere."""
         return bool(self.token) and server in self._others and len(self._others) < len(self.addresses)

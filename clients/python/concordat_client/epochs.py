@@ -10,7 +10,7 @@ from .answers import Json
 from .ed25519 import signed_by
 from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
 from .errors import must, well_formed
-from .protocol_version import PROTOCOL_VERSION, supports
+from .protocol_version import PROTOCOL_VERSION, had_feature
 
 # The largest `after` of `list_epochs`. Its response contains no epoch.
 AFTER_ALL_EPOCHS = 2**53 - 1
@@ -89,7 +89,7 @@ class Epoch:
     def is_reserved(self, public_key: bytes) -> bool:
         """Returns whether a key always has room in the client table (specification 9.5)."""
         keys = [*self.table["operators"], *(member["public_key"] for member in self.table["members"])]
-        return supports(self.protocol, "reserved_client_keys") and public_key in map(unbase64, keys)
+        return public_key in map(unbase64, keys)
 
     def check_quorum(self, kind: str, view: int, sequence: int, digest: bytes, signatures: list[Json]) -> None:
         """Verifies that a quorum has signed this statement (specification 0.5)."""
@@ -107,7 +107,7 @@ class Epoch:
         Every member that is not isolated must have signed. The leader signs a PRE-PREPARE, and each other member
         signs a PREPARE.
         """
-        has_fast_path = supports(self.protocol, "fast_path") and self.table["certificate_form"] == "signature-list"
+        has_fast_path = had_feature(self.protocol, "fast_path") and self.table["certificate_form"] == "signature-list"
         must(has_fast_path, "the epoch has no fast path")
         leader = self.leader_of(view)
         self.check_signers(

@@ -36,7 +36,7 @@ class Untrusted(NotSent):
 
 
 class KeyUnknown(NotSent):
-    """Another party's member does not know the key of a client that has a token, as before protocol 4."""
+    """Another party's member does not know the key of a client that has a token but was never admitted."""
 
 
 class ConfirmedDenial(SwarmError):

@@ -119,9 +119,6 @@ class Tries:
         if not is_in_doubt(failed):
             self._refused_copies.append(failed)
 
-    def forget_verdicts(self) -> None:
-        self._verdicts.clear()
-
     def is_confirmed(self, failed: Exception, f: int) -> bool:
         """Returns whether f + 1 members, and so at least one honest member, have rejected the write with this code."""
         return list(self._verdicts.values()).count(verdict_of(failed) or "") > f

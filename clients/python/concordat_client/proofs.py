@@ -85,7 +85,7 @@ class Proofs:
     def certified(self, answer: Json, envelope: bytes) -> frozenset[int]:
         """Returns the indexes of the requests that the certificate in a `submit_envelope` response covers.
 
-        The result is empty if the response has no valid certificate. Members of older releases never send one.
+        The result is empty if the response has no valid certificate.
         """
         if "certificate" not in answer:
             return frozenset()

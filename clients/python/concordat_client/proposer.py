@@ -23,11 +23,7 @@ from .outcomes import UNDECIDED, Tries, unknown
 from .proofs import CATCH_UP_SECONDS, Proofs, with_value
 from .scope import no_later_than
 
-# Members before 0.2.0 reject the field `certificate`. The client tries the field again after this time, in case they
-# were upgraded.
-OLDER_MEMBER_SECONDS = 60.0
 RETRY_LOOKUP_SECONDS = 0.02
-CERTIFICATE_HEAD = ("format", "swarm_id", "epoch", "table_hash", "view", "sequence")
 
 
 class _Proposal:
@@ -56,7 +52,6 @@ class Proposer:
         self._key = key.session_key if isinstance(key, DelegatedKey) else key
         self._swarm_id, self._name = swarm_id_of(genesis), client_name(self._key.public)
         self._batcher = Batcher(genesis, self._delegated.field_bytes if self._delegated else 0)
-        self._asks_certificate_from = time.monotonic()
         self._checked_token: str | None = None
 
     def take_nonce(self) -> int:
@@ -214,21 +209,15 @@ class Proposer:
     def _submit(self, submission: Submission, envelope: bytes, timeout: float, spread: bool) -> Any:
         fields = {"envelope": submission.envelope, "wait": submission.wait}
         call = functools.partial(self._members.call, signed=(submission.tries, self._genesis["f"]))
-        if submission.wait and time.monotonic() >= self._asks_certificate_from:
-            try:
-                return call(
-                    "submit_envelope",
-                    {**fields, "certificate": True},
-                    timeout=timeout,
-                    spread=spread,
-                    is_proven=lambda answer: bool(self._proofs.certified(answer, envelope)),
-                )
-            except SwarmError as refused:
-                if refused.code != "INVALID_FIELD" or "certificate" not in refused.message:
-                    raise
-                self._asks_certificate_from = time.monotonic() + OLDER_MEMBER_SECONDS
-                submission.tries.forget_verdicts()
-        return call("submit_envelope", fields, timeout=timeout, spread=spread)
+        if not submission.wait:
+            return call("submit_envelope", fields, timeout=timeout, spread=spread)
+        return call(
+            "submit_envelope",
+            {**fields, "certificate": True},
+            timeout=timeout,
+            spread=spread,
+            is_proven=lambda answer: bool(self._proofs.certified(answer, envelope)),
+        )
 
     def _decision(self, proposal: _Proposal, answer: Json) -> Decision:
         """Builds the decision that `get_proposal` would return for this request."""
@@ -236,14 +225,12 @@ class Proposer:
         shared, byzantine = json.loads(json.dumps([answer["certificate"], answer.get("byzantine_detected", [])]))
         # Drop `decided_value`: it is not verified, and this certificate is reused for every request in the envelope.
         shared.pop("decided_value", None)
-        own = {
+        certificate = {
+            **shared,
             "proposal_id": self._id(proposal),
             "request_index": proposal.index,
             "envelope": proposal.submission.envelope,
         }
-        # The leading `CERTIFICATE_HEAD` keys and the first `own` only set the order of the JSON fields (specification
-        # 9.8). Verifiers before version 0.2.0 require that order in a certificate file.
-        certificate = {**dict.fromkeys(CERTIFICATE_HEAD), **own, **shared, **own}
         of_pbft = "prepares" if "prepares" in certificate else "commits"
         reported = {
             "proposal_id": certificate["proposal_id"],

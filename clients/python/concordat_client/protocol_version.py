@@ -1,4 +1,4 @@
-"""The newest protocol that this client supports, and the first protocol of each feature (specification 7.10)."""
+"""The protocols that this client knows, and the first protocol of each feature (specification 7.10)."""
 
 from __future__ import annotations
 
@@ -6,123 +6,38 @@ from typing import Literal
 
 # features: written by npm run generate
 PROTOCOL_VERSION = 7
-ProtocolFeature = Literal[
-    "fast_path",
-    "leader_first_relay",
-    "shared_state",
-    "votes_as_heartbeats",
-    "large_arguments",
-    "lock_request",
-    "operator_changes",
-    "operator_names",
-    "operator_threshold",
-    "pending_changes",
-    "quiet_mode",
-    "reserved_client_keys",
-    "restored_logs",
-    "snapshot_successors",
-    "table_guards",
-    "admitted_clients",
-    "applications",
-    "approver_keys",
-    "array_call_checks",
-    "conditional_policies",
-    "derived_costs",
-    "expiry_before_writes",
-    "failure_reasons",
-    "keep_alives",
-    "passkeys",
-    "read_permissions",
-    "stable_tool_keys",
-    "access_history",
-    "app_repairs",
-    "budget_restarts",
-    "callerless_keys",
-    "conversation_keys",
-    "early_refusals",
-    "early_settlement",
-    "equal_search",
-    "idempotency_keys",
-    "key_records",
-    "key_replacement",
-    "large_code",
-    "large_quotas",
-    "large_state_limit",
-    "ownership_by_party",
-    "sandbox_versions",
-    "signature_limits",
-    "voter_index",
-    "withdrawable_invitations",
-    "attestation_groups",
-    "delegated_proposals",
-    "earlier_rejections",
-    "idle_state_digests",
-    "long_terms",
-    "ticket_times",
+OLDEST_SERVED_PROTOCOL = 6
+NewFeature = Literal[
     "kept_shared_keys",
     "remembered_keys",
     "required_costs",
 ]
-FIRST_PROTOCOL: dict[ProtocolFeature, int] = {
-    "fast_path": 2,
-    "leader_first_relay": 2,
-    "shared_state": 2,
-    "votes_as_heartbeats": 2,
-    "large_arguments": 3,
-    "lock_request": 3,
-    "operator_changes": 3,
-    "operator_names": 3,
-    "operator_threshold": 3,
-    "pending_changes": 3,
-    "quiet_mode": 3,
-    "reserved_client_keys": 3,
-    "restored_logs": 3,
-    "snapshot_successors": 3,
-    "table_guards": 3,
-    "admitted_clients": 4,
-    "applications": 4,
-    "approver_keys": 4,
-    "array_call_checks": 4,
-    "conditional_policies": 4,
-    "derived_costs": 4,
-    "expiry_before_writes": 4,
-    "failure_reasons": 4,
-    "keep_alives": 4,
-    "passkeys": 4,
-    "read_permissions": 4,
-    "stable_tool_keys": 4,
-    "access_history": 5,
-    "app_repairs": 5,
-    "budget_restarts": 5,
-    "callerless_keys": 5,
-    "conversation_keys": 5,
-    "early_refusals": 5,
-    "early_settlement": 5,
-    "equal_search": 5,
-    "idempotency_keys": 5,
-    "key_records": 5,
-    "key_replacement": 5,
-    "large_code": 5,
-    "large_quotas": 5,
-    "large_state_limit": 5,
-    "ownership_by_party": 5,
-    "sandbox_versions": 5,
-    "signature_limits": 5,
-    "voter_index": 5,
-    "withdrawable_invitations": 5,
-    "attestation_groups": 6,
-    "delegated_proposals": 6,
-    "earlier_rejections": 6,
-    "idle_state_digests": 6,
-    "long_terms": 6,
-    "ticket_times": 6,
+_NEW_FEATURES: dict[NewFeature, int] = {
     "kept_shared_keys": 7,
     "remembered_keys": 7,
     "required_costs": 7,
 }
+PastFeature = Literal[
+    "fast_path",
+    "stable_tool_keys",
+]
+_PAST_FEATURES: dict[PastFeature, int] = {
+    "fast_path": 2,
+    "stable_tool_keys": 4,
+}
 # end of features
 
 
-def supports(protocol: int | None, feature: ProtocolFeature) -> bool:
-    """Returns whether a protocol is known to have a feature. A client without a genesis knows no protocol."""
-    return protocol is not None and protocol >= FIRST_PROTOCOL[feature]
+def is_served(protocol: int) -> bool:
+    """Returns whether this client makes calls under a protocol. It verifies the epochs of all protocols."""
+    return protocol >= OLDEST_SERVED_PROTOCOL
+
+
+def supports(protocol: int | None, feature: NewFeature) -> bool:
+    """Returns whether a served protocol is known to have a feature. A client without a genesis knows no protocol."""
+    return protocol is not None and protocol >= _NEW_FEATURES[feature]
+
+
+def had_feature(protocol: int, feature: PastFeature) -> bool:
+    """Returns whether the protocol of a stored epoch or ticket had a feature that all served protocols have."""
+    return protocol >= _PAST_FEATURES[feature]

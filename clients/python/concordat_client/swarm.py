@@ -76,7 +76,7 @@ class Swarm:
         servers: Member addresses. They require `genesis` or `unverified`.
         genesis: The parsed genesis.json, from a source that you trust.
         key: The client's identity. By default each process, also a forked one, generates a key. Processes may share
-            a key. Before protocol 6, only one of them can propose with it.
+            a key.
         token: The bearer token, which only `servers` receive.
         pin: The oldest epoch whose signatures are accepted.
         context: The name or path of a context, which supplies all other options. Without an address, the default is
@@ -133,7 +133,8 @@ class Swarm:
             self._proposer = None
             if genesis and own:
                 shared = key if is_given else None
-                self._proposer = SignedProposals(self._members, proofs, genesis, own, shared, self._session.prepare)
+                require_served = self._session.require_served
+                self._proposer = SignedProposals(self._members, proofs, genesis, own, shared, require_served)
         self._genesis, self._key, self._proofs = genesis, key, proofs
 
     @property

@@ -106,8 +106,7 @@ class Unsigned:
             if len(results) == len(group.texts):
                 group.results, group.server = results, self._members.last_asked
         except SwarmError as failed:
-            # After a rejection, each caller retries with only its own value. One value may have been invalid, or the
-            # member may run version 0.1.0, which lacks `propose_many`.
+            # After a rejection, each caller retries with only its own value, because one value may have been invalid.
             group.results = None if is_refusal(failed) and failed.status < 429 else failed
         except VerificationError as malformed:
             group.results = unknown([malformed])

@@ -20,6 +20,7 @@ from concordat_client import Key, SwarmError, read
 from concordat_client.encoding import H, base64url, sha256, u8, u16, u64, unbase64
 from concordat_client.envelope import client_name, read_envelope
 from concordat_client.epochs import Epoch, Epochs
+from concordat_client.protocol_version import PROTOCOL_VERSION
 from concordat_client.state.epoch_survey import confirmation_bytes
 
 WAIT_SECONDS = 30
@@ -67,7 +68,7 @@ def three_rounds() -> Iterator[None]:
 GENESIS = {**golden("genesis"), "batch_requests_max": 1000, "batch_bytes_max": 2**20, "nonce_window": 4096}
 KEYS = [Key() for _ in GENESIS["members"]]
 for member, key in zip(GENESIS["members"], KEYS):
-    member.update(public_key=base64url(key.public), protocol=2)
+    member.update(public_key=base64url(key.public), protocol=PROTOCOL_VERSION)
 EPOCH = Epochs(GENESIS).numbered(0)
 
 

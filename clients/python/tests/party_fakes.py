@@ -16,21 +16,13 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 from concordat_client import Key, MemberAddress, Swarm, SwarmError
 from concordat_client.envelope import client_name
-from concordat_client.epochs import Epoch
 
-from .fakes import EPOCH, GENESIS, Call, Member, confirmation
-from .state_fakes import checkpoint, results
+from .fakes import EPOCH, GENESIS, Call, Member
+from .state_fakes import results
 from .ticket_fakes import folder_of
 
 AGENT = Key()
 AGENT_ID = client_name(AGENT.public)
-TABLE = {
-    **EPOCH.table,
-    "epoch": 1,
-    "base_sequence": 8,
-    "members": [{**each, "protocol": 4} for each in EPOCH.table["members"]],
-}
-UPGRADED = Epoch(TABLE, EPOCH.swarm_id)
 
 
 def self_signed(file: Path) -> ssl.SSLContext:
@@ -75,13 +67,5 @@ class Parties(unittest.TestCase):
     def with_token(self) -> Swarm:
         return self.by_key(self.own.url, token="secret", ca=self.cas[0])
 
-
-class UpgradedParties(Parties):
-    def upgrade(self) -> None:
-        self.own.changes = [{"table": TABLE, "checkpoint": checkpoint(8, bytes(32), UPGRADED)}]
-        self.own.confirm = lambda nonce: confirmation(nonce, UPGRADED)
-
-    def connect(self, is_upgraded: bool = True) -> Swarm:
-        if is_upgraded:
-            self.upgrade()
+    def connect(self) -> Swarm:
         return self.by_key(members=self.listed[:1])

@@ -6,22 +6,21 @@ from urllib.parse import parse_qsl, urlsplit
 from concordat_client import StateError, UnprovenError
 
 from .fakes import Call, three_rounds
-from .party_fakes import AGENT_ID, UpgradedParties
+from .party_fakes import AGENT_ID, Parties
 from .state_fakes import attested, executing
 
 CHANGED = {"revision": 1, "changes": [{"key": "a"}]}
 
 
-class AdmittedClients(UpgradedParties):
+class AdmittedClients(Parties):
     def serve_watch(self, **signed: str) -> None:
         question = {"of": "keys", "prefix": "", "after": 0, "through": 1, **signed}
         self.own.answer = lambda _: {**CHANGED, **attested(question, CHANGED)}
 
-    def test_a_read_names_its_reader_only_in_protocol_4(self) -> None:
-        for is_upgraded in False, True:
-            self.connect(is_upgraded).state.get("a")
+    def test_a_read_names_its_reader(self) -> None:
+        self.connect().state.get("a")
         reads: list[Call] = [call for call in self.own.received if "/state/read/" in call.path]
-        self.assertEqual([call.body.get("reader", "absent") for call in reads], ["absent", AGENT_ID])
+        self.assertEqual([call.body["reader"] for call in reads], [AGENT_ID])
 
     def test_a_client_that_expires_soon_is_warned_once_and_ignores_an_invalid_time(self) -> None:
         with self.assertLogs("concordat_client") as logs:
@@ -31,7 +30,7 @@ class AdmittedClients(UpgradedParties):
         (warning,) = logs.output
         self.assertIn(f"the client {AGENT_ID} expires at 2027-01-15T08:00:00.000Z", warning)
 
-    def test_a_first_watch_learns_of_the_upgrade_and_names_its_reader(self) -> None:
+    def test_a_watch_names_its_reader(self) -> None:
         self.serve_watch(reader=AGENT_ID)
         self.assertEqual(next(self.connect().state.watch(after=0))["key"], "a")
         self.assertIn(("reader", AGENT_ID), parse_qsl(urlsplit(self.own.calls[0].path).query))
@@ -53,17 +52,3 @@ class AdmittedClients(UpgradedParties):
         self.assertEqual(clients.get_many(names), names)
         self.assertEqual(clients.list(), [None, "cursor"])
         self.assertRaisesRegex(StateError, "id or party/name", clients.get, "agent")
-
-    def test_clients_and_readers_require_protocol_4(self) -> None:
-        swarm = self.connect(is_upgraded=False)
-        self.assertRaisesRegex(StateError, "require protocol 4", swarm.clients.quotas)
-        self.assertRaisesRegex(StateError, "require protocol 4", swarm.state.set_namespace, "a/", [], readers=[])
-
-    def test_only_the_newer_terms_of_a_policy_require_protocol_4(self) -> None:
-        self.own.answer = executing(lambda _: {"policy": "set"})
-        newer: Any = {"cost_from": "/a", "tiers": [], "unit": {}, "approvers": [{"keys": []}], "if_version": 0}
-        tickets = self.connect(is_upgraded=False).tickets
-        for field, value in newer.items():
-            self.assertRaisesRegex(StateError, "require protocol 4", tickets.set_policy, {field: value})
-        self.assertEqual(tickets.set_policy({"approvers": [{"id": AGENT_ID}], "unit": None}), "set")
-        self.assertEqual(self.connect().tickets.set_policy(newer), "set")

@@ -8,11 +8,11 @@ from typing import Any
 from concordat_client import AsyncSwarm, JsonText, StateError, Swarm, SwarmError
 
 from .fakes import GENESIS, Call, Member
-from .party_fakes import AGENT_ID, UpgradedParties
+from .party_fakes import AGENT_ID, Parties
 from .state_fakes import attested, executing
 
 
-class Applications(UpgradedParties):
+class Applications(Parties):
     def test_input_keeps_its_key_order_and_defaults_to_an_empty_object(self) -> None:
         self.own.answer = executing(lambda request: {"output": request.get("input")})
         app = self.connect().app("echo")
@@ -31,13 +31,7 @@ class Applications(UpgradedParties):
         self.assertFalse(hasattr(copy.copy(swarm.app("echo").calls), "_repr_html_"))
         self.assertEqual(self.own.received, [])
 
-    def test_applications_require_protocol_4(self) -> None:
-        swarm = self.connect(is_upgraded=False)
-        for use in swarm.apps.list, swarm.app("a").calls.add, swarm.app("a").queries.total, swarm.app("a").watch:
-            self.assertRaisesRegex(StateError, "applications require protocol 4", use)
-
     def test_an_unordered_query_names_its_caller_also_with_a_token(self) -> None:
-        self.upgrade()
         self.own.answer = executing(lambda _: {"output": "1"})
         self.by_key(self.own.url, members=[], token="secret", ca=self.cas[0]).app("a").query("who")
         readers = [call.body.get("reader") for call in self.own.received if "/state/read/" in call.path]
@@ -89,12 +83,10 @@ class Applications(UpgradedParties):
 
         self.assertEqual(asyncio.run(use()), [["/api/v1/apps/call", None], ["/api/v1/apps/query", "1"]])
 
-    def test_an_idempotency_key_must_be_valid_and_requires_protocol_5(self) -> None:
+    def test_an_idempotency_key_must_be_valid(self) -> None:
         add = self.connect().app("a").calls.add
         for key in "", 17, "a\n":
             self.assertRaisesRegex(StateError, "idempotency_key: must", add, idempotency_key=key)
-        self.own.answer = executing(lambda _: {"entry": None})
-        self.assertRaisesRegex(StateError, "idempotency keys require protocol 5", add, idempotency_key="k")
 
     def test_an_idempotency_key_is_rejected_if_a_repeat_could_come_from_another_caller(self) -> None:
         first, second = Member(self), Member(self)

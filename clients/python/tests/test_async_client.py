@@ -87,8 +87,7 @@ class AsyncLocks(unittest.TestCase):
         self.member.answer = answer
         for step in "acquire", "put", "revoke", "grant", "acquire":
             if step == "grant":
-                # Only with an older member does the client create the lease in a separate request.
-                self.member.knows_lease = False
+                self.member.fails_first_request = True
             gate = Gate()
             run(gate.cancel_at(self.take_turn()))
             self.assertEqual(self.member.leases, set(), step)

@@ -36,7 +36,7 @@ class ClosingWithLocks(unittest.TestCase):
         self.addCleanup(self.gate.opened.set)
 
     def answer(self, call: Call) -> Any:
-        lease = next(self.numbers) if call.values[0]["op"] == "grant" else 0
+        lease = next(self.numbers) if call.values[0]["op"] in ("grant", "lock") else 0
         return results(call, {"revision": 5, "lease": lease, "fence": 5, "ended": []})
 
     def sent(self, op: str) -> list[Any]:

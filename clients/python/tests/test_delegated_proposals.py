@@ -8,7 +8,6 @@ from unittest import mock
 from concordat_client import Key, Swarm, SwarmError
 from concordat_client.delegation import DelegatedKey
 from concordat_client.envelope import METADATA_BYTES_MAX, client_name, create_request
-from concordat_client.protocol_version import FIRST_PROTOCOL
 
 from .fakes import EPOCH, GENESIS, Member
 
@@ -16,9 +15,6 @@ from .fakes import EPOCH, GENESIS, Member
 class DelegatedProposals(unittest.TestCase):
     def setUp(self) -> None:
         self.member, self.key = Member(self), Key()
-        patched = mock.patch.dict(FIRST_PROTOCOL, {"delegated_proposals": EPOCH.protocol})
-        patched.start()
-        self.addCleanup(patched.stop)
 
     def signer_of(self, **fields: Any) -> str:
         decision = Swarm(self.member.url, genesis=GENESIS, key=self.key).decide(1, 30, **fields)

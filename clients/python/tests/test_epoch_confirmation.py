@@ -85,7 +85,7 @@ class EpochConfirmation(TwoMembers):
         with mock.patch("concordat_client.moment.time", after_suspension):
             self.assertRaises(SwarmError, state.get, "a", timeout=0.3)
 
-    def test_with_older_members_the_certificate_of_the_request_confirms_the_epoch(self) -> None:
+    def test_without_a_signed_nonce_the_certificate_of_the_request_confirms_the_epoch(self) -> None:
         def answer(call: Call) -> Any:
             if call.envelope:
                 return results(call, TRUE)

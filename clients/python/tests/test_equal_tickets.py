@@ -36,7 +36,6 @@ def ticket_of(number: int, call: ActionCall, state: str = "unsure") -> Any:
 class EqualTicketsTest(unittest.TestCase):
     def setUp(self) -> None:
         self.tickets = mock.Mock()
-        self.tickets._session().protocol = 5
         self.tickets.list.return_value = {"tickets": [ticket_of(1, call_at(9), "done")], "next": None}
 
     def found(self, call: ActionCall, *tickets: Any, indexed: bool = True) -> list[int]:
@@ -57,12 +56,3 @@ class EqualTicketsTest(unittest.TestCase):
 
     def test_the_latest_tickets_are_listed_only_until_members_have_indexed_them(self) -> None:
         self.assertEqual([self.found(call_at(9)), self.found(call_at(9), indexed=False)], [[], [1]])
-
-    def test_a_call_searches_if_its_lists_reveal_an_upgrade(self) -> None:
-        def upgrade(**_: object) -> object:
-            self.tickets._session().protocol = 5
-            return mock.DEFAULT
-
-        self.tickets._session().protocol = 4
-        self.tickets.list.side_effect = upgrade
-        self.assertEqual(self.found(call_at(9), ticket_of(2, call_at(9))), [2])

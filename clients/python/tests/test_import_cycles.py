@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import graphlib
-import importlib
 import unittest
 from collections.abc import Iterable, Iterator
 from importlib.util import resolve_name
@@ -69,9 +68,3 @@ class Imports(unittest.TestCase):
         self.assertEqual(UPWARD - edges, set())
         packages = [(source.split(".")[0], target.split(".")[0]) for source, target in edges - UPWARD]
         self.assertEqual(cycle_in(packages), [])
-
-    def test_moved_modules_keep_their_released_paths(self) -> None:
-        moved = {"approval_loop": "ApprovalLoop", "replaced_approvers": "suffice", "ticket_states": "ticket_error"}
-        for module, name in moved.items():
-            old, new = (importlib.import_module(f"{PACKAGE}.{each}.{module}") for each in ("actions", "tickets"))
-            self.assertIs(getattr(old, name), getattr(new, name))

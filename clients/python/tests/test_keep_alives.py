@@ -15,12 +15,10 @@ from concordat_client.state.canonical import canonical
 from concordat_client.state.keep_alives import acknowledgement_bytes, check_acknowledged
 from concordat_client.state.leases import Leases
 
-from . import fakes
-from .fakes import Call, Member, confirmation, until
-from .state_fakes import SIGNERS, Signers, executing, results
+from .fakes import EPOCH, GENESIS, Call, Member, confirmation, until
+from .state_fakes import SIGNERS, Signers, results
 
-GENESIS = {**fakes.GENESIS, "members": [{**member, "protocol": 4} for member in fakes.GENESIS["members"]]}
-EPOCH = Epochs(GENESIS).numbered(0)
+OTHER_EPOCH = Epoch({**GENESIS, "epoch": 1}, EPOCH.swarm_id)
 
 
 def acknowledged(digest: bytes, signers: Signers = SIGNERS[:3], epoch: Epoch = EPOCH) -> list[Json]:
@@ -39,7 +37,7 @@ class Acknowledgements(unittest.TestCase):
             "one member twice": acknowledged(digest, [*SIGNERS[:2], SIGNERS[0]]),
             "a wrong key": acknowledged(digest, [*SIGNERS[:2], (EPOCH.names[2], Key())]),
             "another keep-alive": acknowledged(b"b" * 32),
-            "another member table": acknowledged(digest, epoch=fakes.EPOCH),
+            "another member table": acknowledged(digest, epoch=OTHER_EPOCH),
         }.items():
             with self.subTest(name):
                 self.assertRaises(VerificationError, check_acknowledged, EPOCH, digest, acknowledgements)
@@ -59,12 +57,9 @@ class Renewals(unittest.TestCase):
 
     def setUp(self) -> None:
         self.now = 0.0
-        for patch in (
-            mock.patch("concordat_client.moment.time", monotonic=lambda: self.now, time=lambda: self.now),
-            mock.patch("tests.state_fakes.EPOCH", EPOCH),
-        ):
-            patch.start()
-            self.addCleanup(patch.stop)
+        patch = mock.patch("concordat_client.moment.time", monotonic=lambda: self.now, time=lambda: self.now)
+        patch.start()
+        self.addCleanup(patch.stop)
         self.ordered: list[Json] = []
         self.counters: list[int] = []
         self.deadlines: list[int] = []
@@ -148,11 +143,3 @@ class Renewals(unittest.TestCase):
         self.now = 110
         until(lambda: short._lost.left == 30)
         self.assertFalse(short.lost.is_set())
-
-
-class OlderProtocols(unittest.TestCase):
-    def test_a_lease_request_does_not_ask_for_keep_alives_before_protocol_4(self) -> None:
-        member = Member(self)
-        member.answer = executing(lambda _: {"revision": 4, "lease": 4})
-        with Swarm(member.url, genesis=fakes.GENESIS).state.lease(30):
-            self.assertEqual(set(member.calls[0].values[0]), {"as", "op", "ttl_ms"})

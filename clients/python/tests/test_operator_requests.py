@@ -45,8 +45,6 @@ class OperatorRequests(TwoMembers):
                 self.assertRaisesRegex(StateError, "table is full", swarm.state.put, "a", "1", timeout=WAIT_SECONDS)
         self.assertEqual(len(set(nonces)), 2)
 
-    def test_client_table_space_is_reserved_for_operators_since_protocol_3(self) -> None:
-        for protocol, key, expected in (2, OPERATOR, False), (3, OPERATOR, True), (3, Key(), False):
-            members = [{**member, "protocol": protocol} for member in GENESIS["members"]]
-            genesis = {**GENESIS, "members": members, "operators": [base64url(OPERATOR.public)]}
-            self.assertEqual(Epochs(genesis).known.is_reserved(key.public), expected)
+    def test_client_table_space_is_reserved_only_for_operators(self) -> None:
+        epoch = Epochs({**GENESIS, "operators": [base64url(OPERATOR.public)]}).known
+        self.assertEqual([epoch.is_reserved(key.public) for key in (OPERATOR, Key())], [True, False])

@@ -27,8 +27,11 @@ class SignedProposals(unittest.TestCase):
         self.member, self.key, self.pool = Member(self), Key(), ThreadPoolExecutor(32)
         self.addCleanup(self.pool.shutdown)
         self.batcher = Batcher(GENESIS)
-        with mock.patch("concordat_client.proposer.Batcher", return_value=self.batcher):
-            self.swarm = Swarm(self.member.url, genesis=GENESIS, key=self.key)
+        with (
+            mock.patch("concordat_client.proposer.Batcher", return_value=self.batcher),
+            mock.patch("concordat_client.swarm.Key", return_value=self.key),
+        ):
+            self.swarm = Swarm(self.member.url, genesis=GENESIS)
 
     def together(self, values: Sequence[object]) -> list[Future[Decision]]:
         """Proposes the values in one envelope, in order. Dummy pending requests make the batcher wait for all."""
@@ -118,11 +121,6 @@ class SignedProposals(unittest.TestCase):
         honest = Member(self)
         honest.executed, self.member.certify = self.member.executed, lambda _: {}
         self.assertEqual(Swarm(self.member.url, honest.url, genesis=GENESIS).decide(1)["decided_value"], 1)
-
-    def test_certificates_are_fetched_separately_from_an_older_member(self) -> None:
-        self.refuse(lambda call: "certificate" in call.path, 400, "INVALID_FIELD", "certificate is not known")
-        self.assertEqual([self.swarm.decide(each)["decided_value"] for each in (1, 2)], [1, 2])
-        self.assertEqual(sum("certificate" in call.path for call in self.member.calls), 1)
 
     def test_invalid_input_raises_a_specific_error_before_sending(self) -> None:
         self.assertRaisesRegex(ValueError, "category must be", self.swarm.decide, 1, category="other")

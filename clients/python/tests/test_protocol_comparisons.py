@@ -1,4 +1,4 @@
-"""Tests that only `protocol_version.py` compares a protocol with a number, as ESLint does for TypeScript."""
+"""Tests where the client may depend on a protocol's number or on an old protocol, as ESLint does for TypeScript."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 PACKAGE = Path(__file__).parents[1] / "concordat_client"
+FILES = [path for path in PACKAGE.rglob("*.py") if path.name != "protocol_version.py"]
 
 
 def name_of(node: ast.expr) -> str:
@@ -40,7 +41,7 @@ def comparisons_in(source: str) -> list[str]:
             continue
         operands = [node.left, *node.comparators]
         has_protocol = any(re.search(r"(^|_)protocol(_version|_of)?$", name_of(each)) for each in operands)
-        reads_table = any(ast.unparse(each).startswith("FIRST_PROTOCOL[") for each in operands)
+        reads_table = any("_FEATURES[" in ast.unparse(each) for each in operands)
         if reads_table or (has_protocol and any(is_fixed(each) for each in operands)):
             found.append(ast.unparse(node))
     return found
@@ -48,10 +49,13 @@ def comparisons_in(source: str) -> list[str]:
 
 class ProtocolComparisons(unittest.TestCase):
     def test_the_client_compares_no_protocol_with_a_number(self) -> None:
-        files = [path for path in PACKAGE.rglob("*.py") if path.name != "protocol_version.py"]
-        self.assertGreater(len(files), 100)
-        found = [f"{path.name}: {each}" for path in files for each in comparisons_in(path.read_text("utf-8"))]
+        self.assertGreater(len(FILES), 100)
+        found = [f"{path.name}: {each}" for path in FILES for each in comparisons_in(path.read_text("utf-8"))]
         self.assertEqual(found, [], "call supports(protocol, feature) instead")
+
+    def test_only_verification_and_old_ticket_keys_depend_on_old_protocols(self) -> None:
+        users = [path.relative_to(PACKAGE).as_posix() for path in FILES if "had_feature" in path.read_text("utf-8")]
+        self.assertEqual(sorted(users), ["epochs.py", "langgraph/old_keys.py"])
 
     def test_the_check_rejects_a_comparison_with_a_number_or_a_constant(self) -> None:
         for source in (
@@ -62,7 +66,7 @@ class ProtocolComparisons(unittest.TestCase):
             "member['protocol'] == 2",
             "member.get('protocol', 1) > limits.OLDEST",
             "protocol in (2, 3)",
-            "recorded < FIRST_PROTOCOL['key_records']",
+            "recorded < _PAST_FEATURES['fast_path']",
         ):
             with self.subTest(source):
                 self.assertEqual(len(comparisons_in(source)), 1)

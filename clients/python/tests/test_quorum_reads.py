@@ -74,17 +74,14 @@ class QuorumReads(unittest.TestCase):
         self.member.read = lambda question: first.setdefault("response", response(question, QUORUM))
         self.assertEqual([self.revision(), self.revision()], [5, ORDERED])
 
-    def test_quorum_reads_pause_after_an_older_member_responds_with_404(self) -> None:
-        self.member.read = asked = mock.Mock(side_effect=SwarmError(404, "NOT_FOUND", ""))
-        self.assertEqual([self.revision(), self.revision(), asked.call_count], [ORDERED, ORDERED, 1])
-
-    def test_an_address_that_always_responds_with_404_causes_no_ordered_read(self) -> None:
+    def test_an_address_that_always_responds_with_404_causes_only_one_ordered_read(self) -> None:
         other = Member(self)
+        other.answer = self.member.answer
         other.read = lambda question: response(question, QUORUM)
         self.member.read = asked = mock.Mock(side_effect=SwarmError(404, "NOT_FOUND", ""))
         self.swarm = Swarm(self.member.url, other.url, genesis=GENESIS)
         self.addCleanup(self.swarm.close)
-        self.assertEqual([self.revision(), self.revision(), asked.call_count], [5, 5, 1])
+        self.assertEqual([self.revision(), self.revision(), asked.call_count], [ORDERED, 5, 1])
 
     def test_a_refused_read_is_repeated_after_a_pause_and_is_not_ordered(self) -> None:
         def refuse_once(_: Any) -> Any:

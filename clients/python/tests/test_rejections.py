@@ -36,12 +36,11 @@ class RejectionsTest(unittest.TestCase):
         self.assertEqual([vote["ticket"] for vote in found["votes"]], [1, 13, *range(18, 26)])
         self.assertEqual(found["omitted"], 15)
 
-    def test_searches_lists_before_protocol_6_and_says_if_they_were_cut_off(self) -> None:
+    def test_searches_lists_until_members_have_an_index_and_says_if_they_were_cut_off(self) -> None:
         for pages, expected in [(PAGES_MAX, ([1], True)), (PAGES_MAX + 1, ([], False))]:
             with self.subTest(pages):
                 session = mock.Mock()
-                session.lacks.return_value = True
                 empty = [{"tickets": [], "next": 50}] * (pages - 1)
-                session.run.side_effect = [*empty, {"tickets": [ticket(1, "ann")], "next": None}]
+                session.run.side_effect = [{"tickets": []}, *empty, {"tickets": [ticket(1, "ann")], "next": None}]
                 found = earlier_rejections(session, OWN, 1)
                 self.assertEqual(([vote["ticket"] for vote in found["votes"]], found["complete"]), expected)

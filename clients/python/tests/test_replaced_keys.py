@@ -3,15 +3,13 @@ from __future__ import annotations
 import json
 import pickle
 from typing import Any
-from unittest.mock import patch
 
 from concordat_client import Key, StateError, Swarm, read_key
 from concordat_client.encoding import base64url
 from concordat_client.envelope import client_name
-from concordat_client.protocol_version import FIRST_PROTOCOL
 
 from .fakes import Call
-from .party_fakes import AGENT_ID, UpgradedParties
+from .party_fakes import AGENT_ID, Parties
 from .state_fakes import executing
 from .ticket_fakes import folder_of
 
@@ -20,13 +18,12 @@ KEY_ID = client_name(Key(SEED).public)
 PAYER = {"id": AGENT_ID, "party": "alpha", "name": "payer"}
 
 
-class ReplacedKeys(UpgradedParties):
+class ReplacedKeys(Parties):
     def setUp(self) -> None:
         super().setUp()
         self.client: Any = PAYER
         self.executed: list[str] = []
         self.own.answer = executing(self.result_of)
-        self.upgrade()
 
     def result_of(self, request: Any) -> Any:
         self.executed.append(request["op"])
@@ -64,7 +61,5 @@ class ReplacedKeys(UpgradedParties):
 
     def test_a_key_without_its_client_id_begins_no_action(self) -> None:
         tickets = self.with_key(None).tickets
-        with patch.dict(FIRST_PROTOCOL, {"key_replacement": 4}):
-            self.assertRaisesRegex(StateError, f'set "client_id": "{AGENT_ID}"', tickets.find, "pay", "invoice-1")
-        self.assertIsNone(tickets.find("pay", "invoice-1"))
-        self.assertEqual(self.executed, ["get_clients", "find_ticket"])
+        self.assertRaisesRegex(StateError, f'set "client_id": "{AGENT_ID}"', tickets.find, "pay", "invoice-1")
+        self.assertEqual(self.executed, ["get_clients"])

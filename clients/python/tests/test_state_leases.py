@@ -121,8 +121,10 @@ class Locks(unittest.TestCase):
 
     def answer(self, call: Call) -> Any:
         if call.envelope:
-            fence = self.fences.pop(0) if call.values[0]["op"] == "acquire" else None
+            fence = self.fences.pop(0) if call.values[0]["op"] in ("lock", "acquire") else None
             return results(call, {"revision": 5, "lease": 4, "fence": fence, "ended": self.ended})
+        if "lease=" in call.path:
+            return {"holders": [] if self.changes == [] else [{"lease": 4, "fence": 6}], "queued": True}
         if self.changes is None:
             raise SwarmError(410, "COMPACTED", "")
         answer = {"revision": 9 if self.changes else 5, "changes": self.changes}
@@ -138,7 +140,7 @@ class Locks(unittest.TestCase):
             self.assertEqual((held.fence, held.lease, held.lost.is_set()), (6, 4, False))
             self.assertIsInstance(held.lost, threading.Event)
         held.release()
-        self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "revoke"], True))
+        self.assertEqual((self.asked(), held.lost.is_set()), (["lock", "revoke"], True))
 
     def test_a_waiter_repeats_its_acquire_request_after_compaction(self) -> None:
         self.changes, self.fences = None, [None, 8]
@@ -147,7 +149,7 @@ class Locks(unittest.TestCase):
 
     def test_a_waiter_leaves_the_queue_when_it_times_out(self) -> None:
         self.assertRaisesRegex(StateError, "^LOCK_TIMEOUT", self.state.lock, "a", ttl=600, wait=0.1)
-        self.assertEqual(self.asked(), ["grant", "acquire", "revoke"])
+        self.assertEqual(self.asked(), ["lock", "revoke"])
 
     def test_a_forked_child_neither_holds_nor_releases_the_lock_of_its_parent(self) -> None:
         self.fences, parent = [5], self.state.id
@@ -161,4 +163,4 @@ class Locks(unittest.TestCase):
                 finally:
                     os._exit(0 if is_apart else 1)
             self.assertEqual(os.waitpid(child, 0)[1], 0)
-            self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "put"], False))
+            self.assertEqual((self.asked(), held.lost.is_set()), (["lock", "put"], False))

@@ -64,22 +64,10 @@ class SignedRequests(TwoMembers):
                 self.swarm(liar).state.put("a", "1", timeout=WAIT_SECONDS)
             self.assertLessEqual(len({call.envelope for call in liar.calls if call.envelope}), 1)
 
-    def test_a_write_to_a_protocol_1_swarm_fails_as_not_supported_before_it_is_sent(self) -> None:
-        genesis = {**GENESIS, "members": [{**member, "protocol": 1} for member in GENESIS["members"]]}
-        self.first.answer = mock.Mock(side_effect=SwarmError(400, "NOT_SUPPORTED", "it takes protocol 2"))
-        state = self.swarm(self.first, genesis=genesis).state
-        self.assertRaisesRegex(SwarmError, "^NOT_SUPPORTED", state.put, "a", "1")
-        self.assertEqual([call for call in self.first.calls if b'"op":"put"' in call.envelope], [])
-
     def test_a_forged_read_result_raises_unproven_error(self) -> None:
         self.first.answer = LIES["one signer twice"]
         with three_rounds(), self.assertRaisesRegex(UnprovenError, "1 of the required 2"):
             self.swarm(self.first).state.get("a", timeout=WAIT_SECONDS)
-
-    def test_a_signed_error_message_is_reworded_for_users_after_verification(self) -> None:
-        failure = {"revision": 1, "error": "NOT_PERMITTED", "message": "it takes an operator's key"}
-        self.first.answer = executing(lambda _: failure)
-        self.assertRaisesRegex(StateError, "must be signed with an operator's key", self.swarm().state.put, "a", "1")
 
     def test_an_error_is_built_from_the_signed_reason_and_not_from_the_unsigned_message(self) -> None:
         failure = {"revision": 1, "error": "LEASE_ENDED", "reason": "no_such_lease", "params": {"lease": 7}}

@@ -15,9 +15,11 @@ from .fakes import WAIT_SECONDS, Call, Member, until
 class LockMember(Member):
     """A fake member with one lock, for a client without a genesis. Set `refusal` to make every request fail."""
 
-    def __init__(self, test: unittest.TestCase, knows_lease: bool = True) -> None:
+    def __init__(self, test: unittest.TestCase) -> None:
         super().__init__(test)
-        self.answer, self.knows_lease = self.respond, knows_lease
+        self.answer = self.respond
+        # If True, the first request of each lock call fails, so that the call retries with a separate lease.
+        self.fails_first_request = False
         self.changed = threading.Condition()
         self.revision = 0
         self.leases: set[int] = set()
@@ -61,8 +63,8 @@ class LockMember(Member):
         return {"fence": self.holders().get(lease)}
 
     def execute_call(self, op: str, fields: Any) -> Any:
-        if not self.knows_lease:
-            raise SwarmError(400, "INVALID_FIELD", "call_id: is unknown")
+        if self.fails_first_request:
+            raise SwarmError(404, "LEASE_ENDED", "")
         if op == "release":
             lease = self.lease_of_call.pop(fields["call_id"], None)
             return self.execute("revoke", {"lease": lease}) if lease in self.leases else {}
@@ -81,8 +83,6 @@ class LockMember(Member):
             self.changed.wait_for(lambda: self.acquired and self.acquired[-1]["revision"] > after, wait)
             changes = [each for each in self.acquired if each["revision"] > after]
             return {"revision": max(after, self.revision), "changes": changes}
-        if not self.knows_lease:
-            raise SwarmError(400, "INVALID_FIELD", "lease: is unknown")
         lease = int(query["lease"])
         if self.lies:
             self.lies -= 1
@@ -93,8 +93,8 @@ class LockMember(Member):
 
 
 class LockWaiters(unittest.TestCase):
-    def start(self, knows_lease: bool = True) -> None:
-        self.member = LockMember(self, knows_lease)
+    def setUp(self) -> None:
+        self.member = LockMember(self)
         self.swarm = Swarm(self.member.url, unverified=True)
         self.pool = ThreadPoolExecutor(30)
         self.addCleanup(self.pool.shutdown)
@@ -107,43 +107,33 @@ class LockWaiters(unittest.TestCase):
             self.assertEqual(self.member.holders(), {held.lease: held.fence})
             return held.lease
 
-    def check_linear(self) -> None:
+    def test_each_waiter_needs_a_constant_number_of_requests(self) -> None:
         turns = [self.pool.submit(self.take_turn) for _ in range(30)]
         until(lambda: len(self.member.queue) == 31)
         self.first.release()
         self.assertEqual(len({turn.result() for turn in turns}), 30)
         self.assertLess(len(self.member.calls), 7 * 30)
 
-    def test_each_waiter_needs_a_constant_number_of_requests(self) -> None:
-        self.start()
-        self.check_linear()
-
-    def test_each_waiter_needs_a_constant_number_of_requests_with_a_version_0_2_0_member(self) -> None:
-        self.start(knows_lease=False)
-        self.check_linear()
-
     def requests(self) -> list[str]:
         return [call.path.split("/")[-1] for call in self.member.calls]
 
     def test_one_request_takes_a_free_lock_or_finds_it_held(self) -> None:
-        self.start()
         with self.assertRaisesRegex(StateError, "was not free"):
             self.take_turn(wait=0)
         self.assertEqual(self.requests(), ["acquire", "acquire"])
 
-    def test_an_invalid_ttl_does_not_disable_single_request_locking(self) -> None:
-        self.start()
+    def test_an_invalid_ttl_is_rejected_before_sending(self) -> None:
         self.first.release()
         with self.assertRaisesRegex(StateError, "ttl: must be"):
             self.take_turn(ttl=0.1)
         self.take_turn()
         self.assertEqual(self.requests(), ["acquire", "revoke"] * 2)
 
-    def test_a_version_0_2_0_member_gets_separate_lease_and_lock_requests(self) -> None:
-        self.start(knows_lease=False)
+    def test_a_retry_sends_separate_lease_and_lock_requests(self) -> None:
         self.first.release()
+        self.member.fails_first_request = True
         self.take_turn()
-        self.assertEqual(self.requests(), ["acquire", *["grant", "acquire", "revoke"] * 2])
+        self.assertEqual(self.requests()[2:], ["acquire", "grant", "acquire", "revoke"])
 
     def test_a_lost_response_leaves_no_lease(self) -> None:
         def answer(call: Call) -> Any:
@@ -152,7 +142,6 @@ class LockWaiters(unittest.TestCase):
                 raise SwarmError(503, "NOT_EXECUTED", "")
             return response
 
-        self.start()
         self.first.release()
         self.member.answer = answer
         with self.assertRaisesRegex(StateError, "may have been executed"):
@@ -161,7 +150,6 @@ class LockWaiters(unittest.TestCase):
         self.assertEqual(self.member.leases, set())
 
     def test_a_false_watch_response_does_not_grant_the_lock(self) -> None:
-        self.start()
         self.member.lies = 2
         turn = self.pool.submit(self.take_turn)
         until(lambda: self.member.lies == 0)
@@ -170,7 +158,6 @@ class LockWaiters(unittest.TestCase):
         self.assertGreater(turn.result(), self.first.lease)
 
     def test_a_waiter_queues_again_after_an_outage_longer_than_its_ttl(self) -> None:
-        self.start()
         turn = self.pool.submit(self.take_turn, 1)
         until(lambda: len(self.member.queue) == 2)
         old = self.member.queue[1]
@@ -185,7 +172,6 @@ class LockWaiters(unittest.TestCase):
         self.assertNotIn(old, self.member.leases)
 
     def test_closing_the_client_ends_the_wait(self) -> None:
-        self.start()
         turn = self.pool.submit(self.take_turn)
         until(lambda: len(self.member.queue) == 2)
         with self.first:
@@ -203,7 +189,6 @@ class LockWaiters(unittest.TestCase):
         self.member.answer = answer
 
     def test_closing_the_client_while_a_waiter_queues_again_takes_no_lock(self) -> None:
-        self.start()
         turn = self.pool.submit(self.take_turn)
         until(lambda: len(self.member.queue) == 2)
 
@@ -222,7 +207,6 @@ class LockWaiters(unittest.TestCase):
             self.swarm.state.lease(600)
             raise ConnectionError
 
-        self.start()
         self.first.release()
         self.before_next_grant(overloaded)
         self.assertGreater(self.take_turn(), self.first.lease)
@@ -252,9 +236,6 @@ class FutureRevisions(unittest.TestCase):
                 self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9, read="any")
                 self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9, read="latest")
                 self.assertRaisesRegex(StateError, "^FUTURE_REVISION", next, swarm.tickets.watch(after=9))
-
-    def test_a_watch_fails_if_a_version_0_2_0_member_reports_no_changes(self) -> None:
-        self.assertRaisesRegex(StateError, "^FUTURE_REVISION", next, self.swarm_of(None).state.watch(after=9))
 
     def test_a_false_future_revision_error_from_one_member_does_not_end_a_watch(self) -> None:
         swarm = self.swarm_of(SwarmError(400, "FUTURE_REVISION", ""), None)

@@ -117,6 +117,8 @@ class Executor(unittest.TestCase):
         if not call.envelope:
             return receipt_of(self.ticket)
         (request,) = call.values
+        if request["op"] == "get_clients":
+            return results(call, {"clients": [None]})
         if request["op"] in self.refusals:
             return results(call, {"error": self.refusals[request["op"]], "message": "no", "ticket": self.ticket})
         self.finished += [request] * (request["op"] == "finish")

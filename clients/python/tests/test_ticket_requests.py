@@ -8,6 +8,7 @@ from unittest import mock
 from urllib.parse import parse_qsl, urlsplit
 
 from concordat_client import StateError, SwarmError
+from concordat_client.state.session import Session
 from concordat_client.tickets.policy_rules import with_remember_ms
 
 from .fakes import WAIT_SECONDS, Call, three_rounds
@@ -59,6 +60,9 @@ class TicketRequests(TwoMembers):
         self.first.answer = executing(
             lambda request: policies if request["op"] == "list_policies" else {"ticket": known.get(request["key"])}
         )
+        patch = mock.patch.object(Session, "protocol", 6)
+        patch.start()
+        self.addCleanup(patch.stop)
         tickets = self.swarm().tickets
         self.assertEqual(tickets.request("pay", "ran", PAYMENT), TICKET)
         for key, again in ("new", None), ("lapsed", TICKET["id"]):
@@ -68,12 +72,6 @@ class TicketRequests(TwoMembers):
     def test_a_policy_with_a_short_keep_ms_states_how_long_keys_are_remembered(self) -> None:
         for terms, days in ({"keep_ms": 1000}, 400), ({"keep_ms": 1000, "remember_ms": 0}, 0):
             self.assertEqual(with_remember_ms(terms)["remember_ms"], days * 24 * 3600 * 1000)
-
-    def test_a_policy_cannot_have_a_short_keep_ms_before_protocol_5(self) -> None:
-        self.first.answer = executing(lambda _: {"entry": None})
-        terms = {"name": "p", "kinds": [], "requesters": [], "executors": [], "rule": 0, "keep_ms": 1000}
-        with self.assertRaisesRegex(StateError, "keep_ms below 30 days require protocol 5.*member upgrade"):
-            self.swarm().tickets.set_policy(terms)
 
     def test_a_wait_ignores_changes_to_other_tickets(self) -> None:
         self.first.answer = lambda call: watched(call, started(id=51, state="refused"), started(state="granted"))

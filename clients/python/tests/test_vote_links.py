@@ -20,7 +20,6 @@ def swarm_with(changes: Any) -> Any:
     swarm = mock.Mock()
     swarm.tickets.policy.return_value = POLICY
     swarm.clients.get_many.side_effect = lambda keys, **_: [records.get(key) for key in keys]
-    swarm._session.protocol = 4
     swarm._session.has_party = lambda party: party == "acme"
     return swarm
 

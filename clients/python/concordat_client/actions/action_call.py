@@ -24,7 +24,7 @@ class Caller(NamedTuple):
     function: str = ""
     # The digest of a conversation. The call of another conversation is another action, and gets its own key.
     conversation: str = ""
-    # Whether a ticket that names no caller, as a hidden one or those of version 0.3.0, is this caller's.
+    # Whether a ticket that names no caller, such as a hidden or an old one, is this caller's.
     owns_unmarked: bool = True
     # A resumed call does not withdraw another function's ticket, because two runs would take turns for ever.
     is_resumed: bool = False

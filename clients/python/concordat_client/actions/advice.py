@@ -54,7 +54,7 @@ class Advice(NamedTuple):
         return StateError(refused.status, refused.code, f"{refused.message.rstrip('.')}. {advice}", refused.details)
 
     def _listing_command(self, refused: StateError) -> str:
-        """`policy set` would reset the tiers and the budget. Only protocol 4 has `policy update` and a reason."""
+        """Prefers `policy update`, because `policy set` would reset the tiers and the budget."""
         if refused.reason not in ("not_requester", "not_executor") or refused.params is None:
             return "`concordat ticket policy set`"
         name = shell_word(str(refused.params.get("policy")))

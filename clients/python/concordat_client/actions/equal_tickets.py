@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Iterator
 
-from ..protocol_version import supports
 from ..state.errors import StateError
-from ..tickets.answers import Ticket, TicketState
+from ..tickets.answers import Ticket
 from ..tickets.arguments import arguments_text
 from ..tickets.client import Tickets
 from ..tickets.ticket_states import is_rejected, is_unfinished, is_unused
@@ -43,43 +41,19 @@ def parsed_arguments(tickets: Tickets, ticket: Ticket, timeout: float) -> object
         return None
 
 
-def _has_search(tickets: Tickets) -> bool:
-    return supports(tickets._session().protocol, "equal_search")
-
-
-def _listed(tickets: Tickets, call: ActionCall, timeout: float) -> Iterator[Ticket]:
-    # The reads follow the order of the states, so a ticket that changes its state between them is not missed.
-    states: list[TicketState] = ["unsure"] if call.keyed_by == "user" else ["started", "unsure"]
-    for state in states:
-        before = None
-        while True:
-            page = tickets.list(kind=call.kind, state=state, before=before, timeout=timeout)
-            yield from page["tickets"]
-            if (before := page["next"]) is None:
-                break
-
-
-def _search_or_list(tickets: Tickets, call: ActionCall, timeout: float, own: Ticket | None) -> list[Ticket]:
-    """Returns the result of the members' search, or that of lists in older protocols."""
-
-    def latest() -> list[Ticket]:
-        is_needed = own is None and call.keyed_by != "user"
-        return tickets.list(kind=call.kind, limit=LATEST_MAX, timeout=timeout)["tickets"] if is_needed else []
-
-    if not _has_search(tickets):
-        listed = [*_listed(tickets, call, timeout), *latest()]
-        # The responses name the current protocol, so the first call after an upgrade does not rely on lists.
-        if not _has_search(tickets):
-            return listed
+def _search(tickets: Tickets, call: ActionCall, timeout: float, own: Ticket | None) -> list[Ticket]:
     found = tickets.equal(own or call.action, ignore=accepted_pointers(call.ignored), timeout=timeout)
-    return found["tickets"] if found["indexed"] else [*found["tickets"], *latest()]
+    if found["indexed"] or own is not None or call.keyed_by == "user":
+        return found["tickets"]
+    # After a migration, the search misses ended tickets until members have indexed them.
+    return [*found["tickets"], *tickets.list(kind=call.kind, limit=LATEST_MAX, timeout=timeout)["tickets"]]
 
 
 def _despite_key(tickets: Tickets, call: ActionCall, timeout: float, own: Ticket | None) -> list[Ticket]:
     """With keys of their own, users declare that equal calls are different actions."""
-    found = [] if own else _search_or_list(tickets, call, timeout, None)
+    found = [] if own else _search(tickets, call, timeout, None)
     # The result of a search shows the default key's ticket, unless that is partial.
-    shows_keys = own is None and _has_search(tickets) and not any("partial" in each for each in found)
+    shows_keys = own is None and not any("partial" in each for each in found)
     by_default = None if shows_keys else tickets.find(call.kind, call.default_key, timeout=timeout)
     kept = [each for each in found if each["state"] == "unsure" or each["key"] == call.default_key]
     return [*kept, by_default] if by_default else kept
@@ -111,6 +85,6 @@ def equal_tickets(tickets: Tickets, call: ActionCall, timeout: float, granted: T
         other = call.comparable(parsed_arguments(tickets, ticket, timeout))
         return _extends(own, other) or _extends(other, own)
 
-    read = _despite_key if call.keyed_by == "user" else _search_or_list
+    read = _despite_key if call.keyed_by == "user" else _search
     by_id = {ticket["id"]: ticket for ticket in read(tickets, call, timeout, granted)}
     return [ticket for _, ticket in sorted(by_id.items(), reverse=True) if is_equal(ticket)]

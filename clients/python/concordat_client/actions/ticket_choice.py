@@ -33,7 +33,7 @@ def _key_reused(ticket: Ticket, text: str) -> StateError:
 
 
 def find_ticket(tickets: Tickets, call: ActionCall, timeout: float) -> tuple[str, Ticket | None]:
-    """Returns the call's key and its ticket. The first conversation gets the key that version 0.3.0 uses."""
+    """Returns the call's key and its ticket. Only the first conversation gets the key without a suffix."""
     caller = call.caller
     known = tickets.find(call.kind, call.key, action=call.action, timeout=timeout)
     if caller is None or not caller.conversation:

@@ -20,7 +20,6 @@ from ..envelope import client_id_of
 from ..errors import SwarmError
 from ..files import read_key
 from ..git_ignore import ANY_NAME, keep_out_of_git
-from ..protocol_version import supports
 from ..swarm import Swarm
 from ..tickets.durable_files import create_file, make_folder
 from ..user_folders import MOVE_CONFIG, config_folder, keeping
@@ -87,7 +86,7 @@ class LocalSwarm:
                 "approvers": [{"id": client_id_of(ensure_key(approver_file, MOVE_CONFIG)), "name": "user"}],
                 "rule": 1,
                 "life_ms": LIFE_DAYS * 86_400_000,
-                **({"shrink_early": True} if supports(self.client._session.protocol, "key_records") else {}),
+                "shrink_early": True,
             }
             with Swarm(*self.servers, genesis=self.client.genesis, key=read_key(operator_file)) as operator:
                 operator.tickets.set_policy(terms, timeout=timeout)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from ..errors import SwarmError, VerificationError
-from ..protocol_version import supports
 from ..swarm import Swarm
 from ..tickets.answers import Ticket
 from ..tickets.approver_keys import can_vote
@@ -38,8 +37,6 @@ def vote_links_text(swarm: Swarm, ticket: Ticket, live_link: str) -> str:
 
     Returns no link if a lookup fails, because the live page is for operators and accepts no passkey.
     """
-    if not supports(swarm._session.protocol, "passkeys"):
-        return live_link
     try:
         audiences = _audiences(swarm, ticket, live_link)
     except (SwarmError, VerificationError):

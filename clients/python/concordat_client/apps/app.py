@@ -15,7 +15,7 @@ from ..state.requests import TIMEOUT_SECONDS, check_name, request_of
 from ..state.session import Session
 from .answers import AppChange
 from .keyed_call import call_with_key
-from .requests import checked_name, input_text, require_apps, run
+from .requests import checked_name, input_text, run
 
 T = TypeVar("T")
 
@@ -63,7 +63,7 @@ class App:
         """Runs a call, and returns its result.
 
         For 24 hours, the same client's repeat with the same `idempotency_key` returns the first result, so the client
-        retries by itself until the timeout. Another function or input gives KEY_REUSED. The key requires protocol 5.
+        retries by itself until the timeout. Another function or input gives KEY_REUSED.
         """
         return self._invoke("call_app", function, input, timeout, idempotency_key)
 
@@ -82,7 +82,6 @@ class App:
     ) -> Iterator[AppChange]:
         """Yields every change of the application's keys that start with `prefix`. It works like `State.watch`."""
         check_name("prefix", prefix, may_be_empty=not exact)
-        require_apps(self._session(), timeout)
         root = f"~app/{self.name}/"
         changes = State(self._session).watch(root + prefix, after=after, exact=exact, stop=stop, timeout=timeout)
         return _converted(root, changes)

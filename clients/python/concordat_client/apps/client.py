@@ -6,19 +6,17 @@ import builtins
 from collections.abc import Callable, Sequence
 from typing import Literal, cast
 
-from ..protocol_version import ProtocolFeature
 from ..state.errors import StateError, refusal
 from ..state.requests import TIMEOUT_SECONDS
 from ..state.session import Session
 from .answers import AppDetails, AppSummary
 from .requests import checked_name, run
 
-SANDBOX_1_CODE_BYTES = 128 * 1024
 DEFAULT_QUOTA_BYTES = 16 * 1024 * 1024
 
 
 class Apps:
-    """The deployed applications. They need protocol 4, and the writes need `genesis` and an operator's `key`.
+    """The deployed applications. The writes need `genesis` and an operator's `key`.
 
     With an operator threshold, a write raises StateError APPROVALS_PENDING until enough operators have made it.
     """
@@ -42,36 +40,31 @@ class Apps:
 
         `callers` are the ids of the clients that may run calls. `readers` are the restricted clients that may read
         the data, by default none. `quota_bytes` limits the data, by default to 16 MiB. `sandbox` is the version of
-        the sandbox, and needs protocol 5. By default it stays, and a new application gets version 2.
-        `lone_pause` lets one operator pause the application alone, and needs protocol 5. Raises StateError
+        the sandbox. By default it stays, and a new application gets version 2.
+        `lone_pause` lets one operator pause the application alone. Raises StateError
         CHANGE_REFUSED if omitting `quota_bytes` would raise the quota, or omitting `lone_pause` would end that right.
         """
-        if sandbox is not None or len(str(code).encode(errors="replace")) > SANDBOX_1_CODE_BYTES:
-            feature: ProtocolFeature = "large_code" if sandbox is None else "sandbox_versions"
-            self._session().require_protocol(feature, "`sandbox` and more than 128 KiB of code", timeout)
         terms = {"callers": callers, "readers": readers, "quota_bytes": quota_bytes, "sandbox": sandbox}
         if quota_bytes is None or lone_pause is None:
             self._refuse_weakening(name, quota_bytes, lone_pause, timeout)
-        if lone_pause is not None and lone_pause is not False:
-            return self._repair("deploy_app", name, timeout, code=code, lone_pause=lone_pause, **terms)
-        result = run(self._session(), "deploy_app", timeout, app=checked_name("app", name), code=code, **terms)
-        return cast(AppSummary, result["app"])
+        pause_right = None if lone_pause is False else lone_pause
+        return self._run("deploy_app", name, timeout, code=code, lone_pause=pause_right, **terms)
 
     def rollback(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppSummary:
         """Deploys the previous code again, in its version of the sandbox. The terms and the data stay.
 
-        Raises StateError CONFLICT if there is no previous code, as after a rollback. Needs protocol 5.
+        Raises StateError CONFLICT if there is no previous code, as after a rollback.
         """
-        previous = self._repair("get_app", name, timeout, previous=True)
-        return self._repair("rollback_app", name, timeout, version=previous["version"], sha256=previous["sha256"])
+        previous = self._run("get_app", name, timeout, previous=True)
+        return self._run("rollback_app", name, timeout, version=previous["version"], sha256=previous["sha256"])
 
     def pause(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppSummary:
-        """Makes calls fail with HALTED. One operator suffices if the terms have `lone_pause`. Needs protocol 5."""
-        return self._repair("pause_app", name, timeout)
+        """Makes calls fail with HALTED. One operator suffices if the terms have `lone_pause`."""
+        return self._run("pause_app", name, timeout)
 
     def resume(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> AppSummary:
-        """Ends a pause. Needs protocol 5."""
-        return self._repair("resume_app", name, timeout)
+        """Ends a pause."""
+        return self._run("resume_app", name, timeout)
 
     def remove(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> None:
         """Removes an application, and deletes its data in steps of 1000 keys. `timeout` applies to each step.
@@ -108,7 +101,5 @@ class Apps:
             problem = f"nothing was deployed, because {name} would lose these omitted terms: {', '.join(omitted)}"
             raise refusal("CHANGE_REFUSED", f"{problem}. Pass them, or their new values")
 
-    def _repair(self, op: str, name: str, timeout: float, /, **fields: object) -> AppSummary:
-        app = checked_name("app", name)
-        self._session().require_protocol("app_repairs", "rollbacks and pauses of applications", timeout)
-        return cast(AppSummary, run(self._session(), op, timeout, app=app, **fields)["app"])
+    def _run(self, op: str, name: str, timeout: float, /, **fields: object) -> AppSummary:
+        return cast(AppSummary, run(self._session(), op, timeout, app=checked_name("app", name), **fields)["app"])

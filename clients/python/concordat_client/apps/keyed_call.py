@@ -26,7 +26,6 @@ def call_with_key(session: Session, request: Json, timeout: float) -> Any:
             "Pass `key=read_key(FILE)` to `Swarm`, or a `context` that has a key. "
             "`concordat setup key FILE` creates a key file",
         )
-    session.require_protocol("idempotency_keys", "idempotency keys", timeout)
     deadline = time.monotonic() + timeout
     if not session.id:
         _check_one_party(session, timeout)

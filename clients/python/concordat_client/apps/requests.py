@@ -43,10 +43,5 @@ def input_text(value: object) -> str:
     return text
 
 
-def require_apps(session: Session, timeout: float) -> None:
-    session.require_protocol("applications", "applications", timeout)
-
-
 def run(session: Session, op: str, timeout: float, /, **fields: object) -> Any:
-    require_apps(session, timeout)
     return session.run(request_of(op, **fields), timeout)

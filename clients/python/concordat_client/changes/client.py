@@ -24,9 +24,8 @@ NO_CHANGE = "0" * 64
 class Changes:
     """The changes that several operators must approve.
 
-    They need protocol 3, and all methods except `list` and `watch` need the genesis. Calls such as `tickets.set_policy`
-    approve their own request when necessary, and raise StateError APPROVALS_PENDING until enough operators have made
-    the same call.
+    All methods except `list` and `watch` need the genesis. Calls such as `tickets.set_policy` approve their own request
+    when necessary, and raise StateError APPROVALS_PENDING until enough operators have made the same call.
 
     Example:
         outcome = swarm.changes.approve({"kind": "leave", "node_id": "node-4"})
@@ -78,7 +77,6 @@ class Changes:
         self, approval: ChangeApproval, *, force: bool = False, timeout: float = TIMEOUT_SECONDS
     ) -> PendingOutcome | AppliedOutcome:
         """Submits an approval that any operator or member has signed, and checks it like `approve`. Safe to repeat."""
-        self._check_protocol(timeout)
         session, request = self._session(), request_of("approve_change", **approval)
         change = request.get("change")
         warning = session.check_quorum(cast(Json, change), force, timeout) if is_table_change(change) else None
@@ -105,7 +103,6 @@ class Changes:
         The watch ends when `stop` is set or the client is closed.
         """
         check_seconds("timeout", timeout)
-        self._check_protocol(timeout)
         start = self._session().run(SMALLEST_READ, timeout)["revision"] if after is None else after
         check_integer("after", start)
         return self._session().until_closed(self._applied_after(start, stop or threading.Event(), timeout))
@@ -116,8 +113,4 @@ class Changes:
             yield from (json.loads(cast(Any, record)["value"]) for record in records)
 
     def _run(self, op: str, fields: Json, timeout: float) -> Any:
-        self._check_protocol(timeout)
         return self._session().run(request_of(op, **fields), timeout)
-
-    def _check_protocol(self, timeout: float) -> None:
-        self._session().require_protocol("pending_changes", "changes by several operators", timeout)

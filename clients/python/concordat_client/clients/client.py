@@ -17,7 +17,7 @@ CLIENTS_AT_ONCE_MAX = 256
 
 
 class Clients:
-    """The clients that parties have admitted. The calls need protocol 4, and `timeout` applies to each request.
+    """The clients that parties have admitted. `timeout` applies to each request.
 
     Example:
         approver = swarm.clients.get("beta/reviewer")
@@ -61,6 +61,4 @@ class Clients:
         return Quotas(closed=result["closed"], default_shares=result["default_shares"], quotas=result["quotas"])
 
     def _run(self, op: str, timeout: float, /, **fields: object) -> Any:
-        session = self._session()
-        session.require_protocol("admitted_clients", "admitted clients and quotas", timeout)
-        return session.run(request_of(op, **fields), timeout)
+        return self._session().run(request_of(op, **fields), timeout)

@@ -5,37 +5,20 @@ from __future__ import annotations
 import hashlib
 import json
 from dataclasses import replace
-from typing import NamedTuple
 
 from ..actions.action_call import CONVERSATION_DIGITS, ActionCall, Caller
-from ..actions.equal_tickets import LATEST_MAX, is_same_json, parsed_arguments
+from ..actions.equal_tickets import is_same_json, parsed_arguments
 from ..actions.ticket_choice import find_ticket
 from ..approvals.approval_swarm import ApprovalSwarm
 from ..encoding import sha256
-from ..protocol_version import supports
-from ..tickets.arguments import action_digest
-from ..tickets.ticket_states import has_run, is_unfinished, is_unused
+from ..tickets.ticket_states import is_unused
 from .conversation import is_random_id
 from .gate import ToolGate
 from .generated_values import without
-from .pauses import WaitingCall
-from .tool_input import ToolInput
+from .old_keys import OldKeys, old_arguments, owns_unmarked
+from .tool_call import ToolCall
 
 DIGEST_ROUNDS = 50_000
-
-
-class ToolCall(NamedTuple):
-    """One call of a tool. Its `id` stays the same when LangGraph replays the call."""
-
-    id: str
-    input: ToolInput
-    conversation: str
-    # The calls for which this node has paused before.
-    paused: list[WaitingCall]
-
-    @property
-    def resumes_released_pause(self) -> bool:
-        return bool(self.paused) and all(each.get("owns_unmarked", True) for each in self.paused)
 
 
 class CallLookup:
@@ -46,7 +29,7 @@ class CallLookup:
         self._call = call
         self._input = call.input
         self._defaults = [path for path, is_default in call.input.generated.items() if is_default]
-        self._owns_unmarked = not call.conversation or is_random_id(call.id) or call.resumes_released_pause
+        self._old_keys = OldKeys(swarm, gate, call, self._defaults)
 
     def action(self) -> ActionCall:
         given = self._input
@@ -61,7 +44,7 @@ class CallLookup:
                 action = replace(
                     self._gate.describe(given.shown), key=action.key, keyed_by=action.keyed_by, caller=action.caller
                 )
-        forms = [without(each, paths) for each in (given.shown, given.released)]
+        forms = [without(each, paths) for each in (given.shown, old_arguments(self._call))]
         return replace(
             action,
             comparable=lambda other: action.comparable(without(other, self._defaults)),
@@ -79,35 +62,10 @@ class CallLookup:
         return replace(action, key=key, keyed_by="default", caller=self._conversation_caller(key))
 
     def _default_key(self, action: ActionCall, lasting_resource: str) -> str:
-        """Looks up the key of version 0.3.0 first, which depends on generated values and omits excluded fields."""
-        given = self._input
-        key = self._key_of(action.digest)
-        if given.generated:
-            key = self._key_of(sha256(json.dumps([lasting_resource, given.sent], sort_keys=True).encode()).hex())
-        released = self._key_of(action_digest(action.kind, action.resource, given.released, None))
-        if key == released:
-            return key
-        for each in released, key:
-            if self._tickets.find(action.kind, each, timeout=self._timeout):
-                return each
-        return (self._search_released(action.kind) if self._defaults and self._owns_unmarked else None) or key
-
-    def _search_released(self, kind: str) -> str | None:
-        if supports(self._tickets._session().first_protocol, "stable_tool_keys"):
-            return None
-        own = without(self._input.released, self._defaults)
-        same = [
-            ticket
-            for ticket in self._tickets.list(kind=kind, limit=LATEST_MAX, timeout=self._timeout)["tickets"]
-            if ticket["key"] == self._key_of(ticket["digest"])
-            and not is_unused(ticket)
-            and is_same_json(without(json.loads(ticket["arguments"] or "null"), self._defaults), own)
-        ]
-        same.sort(key=lambda each: (has_run(each) or is_unfinished(each), each["state"] == "granted", each["id"]))
-        return same[-1]["key"] if same else None
-
-    def _key_of(self, digest: str) -> str:
-        return self._gate.call_key(self._call.id, digest)
+        digest = action.digest
+        if self._input.generated:
+            digest = sha256(json.dumps([lasting_resource, self._input.sent], sort_keys=True).encode()).hex()
+        return self._old_keys.key_to_use(action, self._gate.call_key(self._call.id, digest))
 
     def _tool_caller(self) -> Caller | None:
         """A deployment during a pause does not cost the run its ticket."""
@@ -130,7 +88,7 @@ class CallLookup:
         return (tool or Caller(""))._replace(
             label=f"{tool.label}, conversation" if tool else "conversation",
             conversation=next(paused, None) or self._conversation_digest(key),
-            owns_unmarked=self._owns_unmarked,
+            owns_unmarked=owns_unmarked(self._call),
         )
 
     def _conversation_digest(self, key: str) -> str:

@@ -28,13 +28,15 @@ from ..tickets.effects import bridged
 from ..tickets.ended_ticket import require_result
 from ..tickets.outcomes import selected_part
 from ..tickets.ticket_states import ticket_error
-from .call_lookup import CallLookup, ToolCall
+from .call_lookup import CallLookup
 from .conversation import conversation_of, named_conversation
 from .framework_members import check_node
 from .gate import ToolGate
+from .old_keys import resumes_old_pause
 from .pauses import WaitingCall, async_paused_calls, paused_calls
 from .results import from_stored, to_stored
 from .siblings import SiblingCalls, count_call, ended_calls
+from .tool_call import ToolCall
 from .tool_input import ToolInput
 
 # True during an effect. A protected tool that the effect calls must not pause, because the effect cannot resume.
@@ -140,7 +142,7 @@ class Invocation:
             "keyed_by": action.keyed_by,
             "caller": action.caller and action.caller._asdict(),
             "ended": self._ended,
-            "owns_unmarked": call.resumes_released_pause,
+            "owns_unmarked": resumes_old_pause(call),
         }
         return require_result((yield from swarm.run(action, effect, self._select, waits_for_votes=not self._pauses)))
 

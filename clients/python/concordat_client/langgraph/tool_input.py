@@ -79,7 +79,7 @@ class ToolInput:
 
     Attributes:
         sent: The JSON of the input before parsing.
-        released: The JSON from which version 0.3.0 derives the key.
+        dumped: Pydantic's own JSON of the parsed input.
         shown: The JSON that approvers see.
         reparsed: The same JSON after a second parse.
         generated: The result of `generated_paths`.
@@ -94,7 +94,7 @@ class ToolInput:
         self.injected = {name: given[name] for name in given if name not in sent} if isinstance(given, dict) else {}
         self.sent = to_jsonable_python(sent, fallback=lambda other: type(other).__name__)
         self._parsed = self._parse(given)
-        self.released = to_jsonable_python(self._named(self._parsed))
+        self.dumped = to_jsonable_python(self._named(self._parsed))
         self.shown = self._show(self._parsed)
         self.reparsed = self.shown if self.shown == self.sent else self._show(self._parse(given))
         self.generated = generated_paths(self.sent, self.shown, self.reparsed)

@@ -293,8 +293,6 @@ class State:
         `writers=None` removes the restriction. Restricted clients can read the keys only if `writers` or `readers`
         lists them; `readers=None` keeps the current readers. Requires an operator key.
         """
-        if readers is not None:
-            self._session().require_protocol("read_permissions", "the readers of a namespace", timeout)
         request = {"writers": None, **request_of("set_namespace", prefix=prefix, writers=writers, readers=readers)}
         return cast(int, self._session().run(request, timeout)["revision"])
 

@@ -18,9 +18,10 @@ from ..errors import SwarmError, VerificationError
 from ..moment import Moment, now
 from ..outcomes import is_denial
 from ..proofs import Proofs
+from ..protocol_version import OLDEST_SERVED_PROTOCOL, is_served
 from ..scope import raise_if_closed
 from .epoch_survey import ANSWER_SECONDS, EpochSurvey
-from .errors import UnprovenError
+from .errors import UnprovenError, refusal
 
 T = TypeVar("T")
 
@@ -36,6 +37,8 @@ FALLBACK_SECONDS = 1.0
 # submitting a read, and CHECK_SECONDS to fetching a certificate.
 RETRY_SECONDS = 1.0
 CHECK_SECONDS = 0.1
+# The timeout of the read that the client submits only to get a certificate that confirms the epoch.
+READ_SECONDS = 10.0
 
 
 class OwnEnvelope(NamedTuple):
@@ -72,19 +75,18 @@ class _Attempts:
 class EpochConfirmer:
     """Confirms the current epoch before results are accepted. Deadlines are in `time.monotonic()` seconds.
 
-    `order_read` submits a read through the log. The read's envelope is then passed to `verify`, which can use its
-    certificate to confirm the epoch.
+    `order_read` submits a read through the log, with a timeout. The read's envelope is then passed to `verify`, which
+    can use its certificate to confirm the epoch.
     """
 
-    def __init__(self, survey: EpochSurvey, proofs: Proofs, order_read: Callable[[], object]) -> None:
+    def __init__(self, survey: EpochSurvey, proofs: Proofs, order_read: Callable[[float], object]) -> None:
         self._survey, self._proofs, self._order_read = survey, proofs, order_read
         self._changed = threading.Condition()
         self._by_nonce = _Attempts(RETRY_SECONDS, self._changed)
         self._by_certificate = _Attempts(CHECK_SECONDS, self._changed)
         self._by_read = _Attempts(RETRY_SECONDS, self._changed)
         self._confirmed_at = Moment(-math.inf, -math.inf)
-        # The failure of the latest attempt to get a nonce signed by a quorum, if that attempt failed. Either the
-        # members' version does not support this request, or no quorum is available.
+        # The failure of the latest attempt to get a nonce signed by a quorum, if that attempt failed.
         self._failure: Exception | None = None
         self._failed_at = -math.inf
 
@@ -104,6 +106,27 @@ class EpochConfirmer:
             if failure and is_denial(failure) and not self._has_contact():
                 raise failure
         self._reach_pin(start + timeout)
+
+    def require_served(self, timeout: float) -> float:
+        """Raises CHANGE_REFUSED if the current epoch's protocol is not served. Returns the rest of the timeout.
+
+        The genesis or a cached epoch may be older than the swarm's last upgrade, so only a confirmed epoch is refused.
+        """
+        epochs = self._proofs.epochs
+        if is_served(epochs.known.protocol):
+            return timeout
+        deadline = time.monotonic() + timeout
+        self.prepare(timeout)
+        if not is_served(epochs.known.protocol):
+            self._await_migration(deadline)
+            protocol = self.verify(lambda: epochs.known.protocol, deadline)
+            if not is_served(protocol):
+                raise refusal(
+                    "CHANGE_REFUSED",
+                    f"this swarm uses protocol {protocol}, but this client needs protocol {OLDEST_SERVED_PROTOCOL} or "
+                    "newer: upgrade the members to this client's release, which migrates the swarm",
+                )
+        return max(0.001, deadline - time.monotonic())
 
     def verify(self, check: Callable[[], T], deadline: float, own: OwnEnvelope | None = None) -> T:
         """Verifies a response with `check`, waits until the epoch is confirmed, and returns the result of `check`.
@@ -130,6 +153,15 @@ class EpochConfirmer:
         start = time.monotonic()
         self._reach_pin(start + timeout)
         self._until(start + timeout / 2, lambda: self._renew() or time.monotonic() - self._failed_at < RETRY_SECONDS)
+
+    def _await_migration(self, deadline: float) -> None:
+        """Members that migrate are unavailable until they finish. Their response then names the new epoch."""
+        try:
+            self._order_read(deadline - time.monotonic())
+        except SwarmError as failed:
+            # Members of protocol 1 reject every read.
+            if failed.is_retryable or is_denial(failed):
+                raise
 
     def _has_contact(self) -> bool:
         return self._survey.has_answer or self._confirmed_at.age < math.inf
@@ -168,7 +200,7 @@ class EpochConfirmer:
             if own and own.signed_at.age < RENEW_SECONDS:
                 self._by_certificate.start(lambda: self._confirm_by_certificate(own))
             else:
-                self._by_read.start(self._order_read)
+                self._by_read.start(lambda: self._order_read(READ_SECONDS))
         return age < CONFIRMATION_SECONDS
 
     def _confirm_by_nonce(self) -> None:

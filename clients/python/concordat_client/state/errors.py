@@ -47,7 +47,7 @@ class StateError(SwarmError):
     """A call of `swarm.state`, `swarm.tickets`, `swarm.changes`, an application or a `with_ticket` function failed.
 
     Attributes:
-        reason: If members of protocol 4 or newer rejected the request, the code of the exact cause.
+        reason: If members rejected the request, the code of the exact cause.
         params: The values that the message of `reason` names. Read these, because the wording can change.
         entry: After CONFLICT, the key's current entry.
         limit: After STATE_FULL, or for arguments that are too large, the name of the limit.

@@ -9,13 +9,12 @@ from typing import Any
 
 from .errors import StateError, refusal
 from .failure_catalogue import FAILURE_MESSAGES
-from .plain_messages import plain_message
 
 
 def failure_message(failure: Mapping[str, Any]) -> str:
-    """Returns the message of a failure of any protocol. It depends only on the fields that members sign."""
+    """Returns the message of a failure. It depends only on the fields that members sign."""
     if "reason" not in failure:
-        return plain_message(failure["error"], failure["message"])
+        return str(failure["message"])
     params = failure["params"]
     template = FAILURE_MESSAGES.get(failure["error"], {}).get(failure["reason"])
     if template is None:

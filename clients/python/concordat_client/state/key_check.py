@@ -9,9 +9,6 @@ from typing import Any
 from ..answers import Json
 from ..ed25519 import Key
 from ..envelope import client_id_of, client_name
-from ..proofs import Proofs
-from ..protocol_version import supports
-from .epoch_confirmer import EpochConfirmer
 from .errors import refusal
 from .turns import MEMBER_TIMEOUT_SECONDS
 
@@ -26,9 +23,9 @@ class KeyCheck:
     before its first action.
     """
 
-    def __init__(self, key: Key, proofs: Proofs, confirmer: EpochConfirmer, run: Callable[..., Any]) -> None:
+    def __init__(self, key: Key, run: Callable[..., Any]) -> None:
         self._id, self._key_id = client_id_of(key), client_name(key.public)
-        self._proofs, self._confirmer, self._run = proofs, confirmer, run
+        self._run = run
         self._is_confirmed = False
 
     def run(self, request: Json, timeout: float, member_timeout: float = MEMBER_TIMEOUT_SECONDS) -> Any:
@@ -36,10 +33,7 @@ class KeyCheck:
         if self._is_confirmed or (self._id == self._key_id and request["op"] not in ACTION_STEPS):
             return self._run(request, timeout, member_timeout)
         deadline = time.monotonic() + timeout
-        # A new client learns of a protocol upgrade only in `prepare`.
-        self._confirmer.prepare(timeout)
-        if self._id != self._key_id or supports(self._proofs.epochs.known.protocol, "key_replacement"):
-            self._look_up(deadline - time.monotonic(), member_timeout)
+        self._look_up(timeout, member_timeout)
         return self._run(request, deadline - time.monotonic(), member_timeout)
 
     def _look_up(self, timeout: float, member_timeout: float) -> None:

@@ -83,9 +83,7 @@ def acquire(
                 lease.revoke(timeout=min(seconds, MEMBER_TIMEOUT_SECONDS_MAX))
                 lease = None
             first.cancel(min(seconds, MEMBER_TIMEOUT_SECONDS_MAX))
-            lease, joined = (None, None) if is_retry else first.send(ttl, seconds)
-            if joined is None:
-                lease = session.leases.grant(ttl, seconds)
+            lease, joined = (session.leases.grant(ttl, seconds), None) if is_retry else first.send(ttl, seconds)
             if lease is None:
                 break
             if session.closings != closings:

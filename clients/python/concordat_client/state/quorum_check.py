@@ -15,8 +15,6 @@ from ..pools import UNLIMITED
 # Tells members not to repeat the check. A refusal of a signed approval by one member would leave its outcome unknown.
 CHECKED_METADATA = b'{"quorum_checked":true}'
 ANSWER_SECONDS = 5.0
-# The statuses with which members before 0.6.0 reject `check_change`.
-UNKNOWN_OPERATION = (400, 404)
 
 
 def is_table_change(change: Any) -> bool:
@@ -34,7 +32,8 @@ def majority_verdict(members: Members, change: Json, timeout: float) -> tuple[bo
     """Returns whether the change loses the quorum, and the members' warning.
 
     The majority decides, and a tie lets the change pass, so that a faulty member cannot block its own removal. If no
-    member has a verdict, this raises the first failure, unless a member's release has no such check.
+    member has a verdict, this raises the first failure. It lets a malformed change pass, so that the members sign its
+    refusal.
     """
     responses: queue.SimpleQueue[Any] = queue.SimpleQueue()
 
@@ -62,6 +61,6 @@ def majority_verdict(members: Members, change: Json, timeout: float) -> tuple[bo
             break
     if len(refusing) > len(passing):
         return True, refusing[0]
-    if passing or any(isinstance(each, SwarmError) and each.status in UNKNOWN_OPERATION for each in failures):
+    if passing or any(isinstance(each, SwarmError) and each.code == "INVALID_FIELD" for each in failures):
         return False, next(filter(None, passing), None)
     raise failures[0]

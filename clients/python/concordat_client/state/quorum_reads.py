@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import secrets
 import time
 from typing import Any
@@ -19,13 +18,8 @@ from ..races import Rule
 from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer
 from .failures import without_unsigned_message
-from .readers import reader_field
 from .turns import Turns
 
-# How long the client orders all reads after it has found no member that supports unordered reads.
-UNSUPPORTED_SECONDS = 10.0
-# The statuses with which a member of a release without unordered reads responds.
-UNSUPPORTED = (400, 404)
 NONCE_BYTES = 32
 
 
@@ -73,7 +67,6 @@ class QuorumReads:
         self._members, self._proofs, self._confirmer = members, proofs, confirmer
         self._turns = turns
         self._client = client
-        self._paused_until = -math.inf
 
     def read(self, request: Json, timeout: float, member_timeout: float) -> Any:
         """Returns the result, or None if the read must be ordered.
@@ -81,21 +74,12 @@ class QuorumReads:
         Failures that load can cause are retried at other members instead, because an ordered read costs more. Raises
         SwarmError if they last until the timeout.
         """
-        if time.monotonic() < self._paused_until:
-            return None
-        statuses: dict[str, int] = {}
 
         def ask(server: str, seconds: float) -> Any:
             try:
                 with well_formed("the response"):
                     return self._ask(server, request, time.monotonic() + seconds)
             except SwarmError as failed:
-                statuses[server] = failed.status
-                if self._is_unsupported(statuses):
-                    self._paused_until = time.monotonic() + UNSUPPORTED_SECONDS
-                    return None
-                if failed.status in UNSUPPORTED:
-                    raise SwarmError(0, "UNREACHABLE", f"{server}: {failed}") from failed
                 if failed.is_retryable or is_denial(failed):
                     raise
                 if failed.code != "NO_READ_QUORUM":
@@ -107,14 +91,8 @@ class QuorumReads:
         rule = Rule("verified", lambda server, seconds: self._ask(server, request, time.monotonic() + seconds))
         return self._turns.take(ask, timeout, member_timeout, rule)
 
-    def _is_unsupported(self, statuses: dict[str, int]) -> bool:
-        """Returns whether all addresses have failed, and older members, not load, are the cause."""
-        older = sum(status in UNSUPPORTED for status in statuses.values())
-        tolerated: int = self._proofs.epochs.known.table["f"] if 429 in statuses.values() else 0
-        return older > tolerated and statuses.keys() >= set(self._members.servers)
-
     def _ask(self, server: str, request: Json, deadline: float) -> Any:
-        reader = reader_field(self._members.access, self._proofs, self._confirmer, server, deadline - time.monotonic())
+        reader = self._members.access.reader_field(server)
         # A query gets the reader as its `caller`, which must be the same as if the query were ordered.
         if request["op"] == "query_app":
             reader = {"reader": self._client}
@@ -123,7 +101,4 @@ class QuorumReads:
         epochs = self._proofs.epochs
         self._confirmer.verify(lambda: check_read(epochs.newest(response["epoch"]), question, response), deadline)
         (result,) = map(without_unsigned_message, response["results"])
-        # A member of 0.3.0 returns this result if other callers have used up the work limit of its round.
-        if result.get("error") == "ENVELOPE_FULL":
-            raise SwarmError(429, "ENVELOPE_FULL", "the member is busy with large reads of other callers: retry later")
         return {"revision": response["revision"], **result}

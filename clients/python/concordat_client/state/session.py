@@ -15,7 +15,6 @@ from ..errors import FalseProof, SwarmError, VerificationError, must
 from ..members import Members
 from ..pools import Pools
 from ..proofs import Proofs
-from ..protocol_version import FIRST_PROTOCOL, ProtocolFeature, supports
 from ..races import Rule
 from ..scope import until_closed
 from ..tickets.answers import TicketReceipt
@@ -31,7 +30,6 @@ from .key_check import KeyCheck
 from .key_proof import check_newest, proven_key
 from .leases import Leases
 from .quorum_check import majority_verdict
-from .readers import reader_field
 from .requests import check_seconds
 from .signed import SMALLEST_READ, SignedRequests
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
@@ -44,8 +42,6 @@ T = TypeVar("T")
 POLL_SECONDS = 2.0
 # The minimum time that is added to a long poll's wait, so that the member can collect signatures for its response.
 ANSWER_SECONDS_MIN = 0.5
-# The timeout of the read that the client submits only to get a certificate that confirms the epoch.
-SMALLEST_READ_SECONDS = 10.0
 
 
 class Session:
@@ -64,7 +60,7 @@ class Session:
         self._identity = (genesis, key) if genesis and key else None
         self._turns = turns = Turns(members)
         self._confirmer: EpochConfirmer = EpochConfirmer(
-            EpochSurvey(members, proofs), proofs, lambda: self._requests.run(SMALLEST_READ, SMALLEST_READ_SECONDS)
+            EpochSurvey(members, proofs), proofs, lambda timeout: self._requests.run(SMALLEST_READ, timeout)
         )
         self._requests = (
             SignedRequests(members, proofs, self._confirmer, turns, genesis, key, take_nonce)
@@ -78,7 +74,7 @@ class Session:
         keep_alive = self._requests.keep_alive if isinstance(self._requests, SignedRequests) else None
         self._run: Callable[..., Any] = self._requests.run
         if genesis and key and is_key_given:
-            self._run = KeyCheck(key, proofs, self._confirmer, self._requests.run).run
+            self._run = KeyCheck(key, self._requests.run).run
         self._leases = Leases(self._run, request_lifetime, keep_alive)
         self.running = self._leases.running
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
@@ -96,8 +92,6 @@ class Session:
         self.unusable_keys: tuple[float, dict[tuple[str, ...], frozenset[str]]] = (-math.inf, {})
         # Counts the calls of `close`, so that a waiter whose lease was ended by `close` does not queue again.
         self.closings = 0
-        # Without a genesis: the time until which the client assumes that members do not support the `lock` request.
-        self.lock_unsupported_until = -math.inf
         # A revision that the swarm is known to have reached.
         self._reached = 0
 
@@ -145,21 +139,6 @@ class Session:
         """Returns the time from which the life of an approval counts, in seconds since 1970."""
         return self._requests.swarm_time() if isinstance(self._requests, SignedRequests) else time.time()
 
-    def lacks(self, feature: ProtocolFeature) -> bool:
-        """Returns whether the latest verified epoch lacks a feature. Without a genesis, it returns False."""
-        return self.protocol is not None and not supports(self.protocol, feature)
-
-    def require_protocol(self, feature: ProtocolFeature, subject: str, timeout: float) -> None:
-        """Raises CHANGE_REFUSED if the swarm's protocol lacks a feature. Without a genesis, members check that."""
-        if not self.lacks(feature):
-            return
-        # The swarm may have been upgraded. The response to a read names the current epoch.
-        self.run(SMALLEST_READ, timeout)
-        if self.lacks(feature):
-            needed = FIRST_PROTOCOL[feature]
-            message = f"{subject} require protocol {needed}, but this swarm uses protocol {self.protocol}"
-            raise refusal("CHANGE_REFUSED", f"{message}: see `concordat member upgrade`")
-
     def check_quorum(self, change: Json, force: bool, timeout: float) -> str | None:
         """Returns the members' warning about a change. Without `force`, raises if the change loses the quorum."""
         check_seconds("timeout", timeout)
@@ -184,9 +163,9 @@ class Session:
         check_seconds("timeout", timeout)
         return self._take_from(at_least, ask, timeout)
 
-    def prepare(self, timeout: float) -> None:
-        """Makes the first contact with the swarm. See `EpochConfirmer.prepare`."""
-        self._confirmer.prepare(timeout)
+    def require_served(self, timeout: float) -> float:
+        """See `EpochConfirmer.require_served`. Without a genesis, the client knows no protocol."""
+        return self._confirmer.require_served(timeout) if self._has_genesis else timeout
 
     def read_proven(self, key: str, at_least: int, timeout: float) -> Found:
         if not self._has_genesis:
@@ -241,7 +220,7 @@ class Session:
 
         def ask(server: str, seconds: float, wait_ms: int = int(wait * 1000)) -> tuple[int, list[Change]]:
             deadline = time.monotonic() + seconds
-            reader = reader_field(self._members.access, self._proofs, self._confirmer, server, seconds)
+            reader = self._members.access.reader_field(server)
             response = self._members.call_at(server, "watch_state", {**fields, "wait_ms": wait_ms, **reader}, seconds)
             answer = {"revision": response["revision"], "changes": response["changes"]}
             if self._has_genesis:
@@ -255,7 +234,7 @@ class Session:
             return (revision, changes) if changes else None
 
         try:
-            seconds = wait + max(timeout, ANSWER_SECONDS_MIN)
+            seconds = self.require_served(wait + max(timeout, ANSWER_SECONDS_MIN))
             revision, changes = self._take_from(
                 after, ask, seconds, wait, Rule("poll", check) if self._has_genesis else None
             )
@@ -265,10 +244,6 @@ class Session:
             return after, []
         if self._has_genesis or revision > after:
             self._reached = max(self._reached, revision)
-        else:
-            # Check whether `after` is in the future. A member of version 0.2.0 returns no error for that, and responds
-            # as if nothing had changed.
-            self._check_reached(after, min(timeout, MEMBER_TIMEOUT_SECONDS))
         if not changes:
             # Poll another member next, in case this member is serving stale data. Signatures prove that a response is
             # complete up to its revision, but not that this revision is the latest.
@@ -276,23 +251,13 @@ class Session:
             time.sleep(max(0, start + min(wait, ROUND_PAUSE_SECONDS) - time.monotonic()))
         return revision, changes
 
-    def poll_turn(self, name: str, lease: int, after: int, wait: float, timeout: float) -> Hint | None:
-        """Polls until a lease holds a lock.
-
-        Returns None if the member (version 0.2.0) does not support the field `lease`.
-        """
+    def poll_turn(self, name: str, lease: int, after: int, wait: float, timeout: float) -> Hint:
+        """Polls until a lease holds a lock."""
         wait = min(wait, POLL_SECONDS)
         fields = {"of": "locks", "prefix": name, "after": after, "lease": lease}
 
-        def ask(server: str, seconds: float, wait_ms: int = int(wait * 1000)) -> Hint | None:
-            try:
-                response = self._members.call_at(server, "watch_state", {**fields, "wait_ms": wait_ms}, seconds)
-            except SwarmError as refused:
-                if refused.code in ("INVALID_FIELD", "COMPACTED"):
-                    return None
-                raise
-            if "holders" not in response:
-                return None
+        def ask(server: str, seconds: float, wait_ms: int = int(wait * 1000)) -> Hint:
+            response = self._members.call_at(server, "watch_state", {**fields, "wait_ms": wait_ms}, seconds)
             fences = {each["lease"]: each["fence"] for each in response["holders"]}
             must(
                 all(type(each) is int and each <= INTEGER_MAX for each in fences.values()), "a fence is not an integer"
@@ -301,7 +266,7 @@ class Session:
 
         def check(server: str, seconds: float) -> Hint | None:
             hint = ask(server, seconds, 0)
-            if hint is None or lease not in hint.fences:
+            if lease not in hint.fences:
                 return None
             # A hint is not signed, and a false one must not make the client leave its member.
             _, changes = self.poll("locks", name, hint.fences[lease] - 1, 0, seconds)
@@ -330,8 +295,8 @@ class Session:
     ) -> T:
         """Runs a request with failover. Raises FUTURE_REVISION if the swarm has not reached `revision`.
 
-        The client confirms FUTURE_REVISION with a linearizable read instead of relying on one member. That member
-        may be Byzantine, and a member of version 0.2.0 cannot distinguish a future revision from its own lag.
+        The client confirms FUTURE_REVISION with a linearizable read instead of relying on one member, which may be
+        Byzantine.
         """
         deadline = time.monotonic() + timeout
 

@@ -28,7 +28,6 @@ from ..errors import NotSent, SwarmError, VerificationError
 from ..members import Members
 from ..moment import now
 from ..proofs import Proofs
-from ..protocol_version import supports
 from ..races import Rule
 from .attestation import check_attested
 from .canonical import canonical
@@ -50,8 +49,8 @@ ATTEMPT_SECONDS_MIN, SLOWDOWN = 1.0, 3
 REQUEST_HEAD_BYTES = 17
 # Error codes that mean that a member has no result for an envelope, and may never have one.
 WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
-# A minimal read whose value is ignored. The client sends it to get a certificate, or to test whether members support
-# the shared state. It is always ordered.
+# A minimal read whose value is ignored. The client sends it to learn the current epoch or revision. It is always
+# ordered.
 SMALLEST_READ = {"op": "get", "key": "~epoch"}
 
 
@@ -138,18 +137,12 @@ class SignedRequests:
         data = self._encoded(request)
         deadline = time.monotonic() + timeout
         self._confirmer.prepare(timeout)
-        # A new client learns of a protocol upgrade only in `prepare`, so callers set `unordered` in every protocol.
-        if "unordered" in request and not supports(self._proofs.epochs.known.protocol, "keep_alives"):
-            request = {name: value for name, value in request.items() if name != "unordered"}
-            data = self._encoded(request)
+        if request is not SMALLEST_READ:
+            self._confirmer.require_served(deadline - time.monotonic())
         if request["op"] in UNORDERED_READS and request is not SMALLEST_READ:
             result = self._quorum_reads.read(request, deadline - time.monotonic(), min(member_timeout, timeout / 2))
             if result is not None:
                 return result
-        if request["op"] not in READS and not supports(self._proofs.epochs.known.protocol, "shared_state"):
-            # The swarm's protocol may be too old for the shared state. Test this with a read first, because the client
-            # cannot verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
-            self.run(SMALLEST_READ, deadline - time.monotonic(), member_timeout)
         timeout = deadline - time.monotonic()
         call = _Call(request, data, self._lifetime(timeout), self._session_key)
         self._sign_with_new_nonce(call)
@@ -171,8 +164,7 @@ class SignedRequests:
     def _encoded(self, request: Json) -> bytes:
         data = canonical({**request, **self._as})
         is_deployment = request.get("change", {}).get("request", request)["op"] == "deploy_app"
-        is_large = is_deployment and supports(self._proofs.epochs.known.protocol, "large_code")
-        request_max = DEPLOY_REQUEST_BYTES_MAX if is_large else STATE_REQUEST_BYTES_MAX
+        request_max = DEPLOY_REQUEST_BYTES_MAX if is_deployment else STATE_REQUEST_BYTES_MAX
         limit = min(request_max, self._genesis["batch_bytes_max"] - OVERHEAD_BYTES - REQUEST_HEAD_BYTES)
         if len(data) > limit:
             raise StateError(

@@ -34,7 +34,7 @@ class Feed(Protocol):
 
     def poll(self, of: str, prefix: str, after: int, wait: float, timeout: float) -> tuple[int, list[Change]]: ...
 
-    def poll_turn(self, name: str, lease: int, after: int, wait: float, timeout: float) -> Hint | None: ...
+    def poll_turn(self, name: str, lease: int, after: int, wait: float, timeout: float) -> Hint: ...
 
     def move_on(self) -> None: ...
 
@@ -47,8 +47,6 @@ class Waiter:
 
     def __init__(self, lease: int, lost: threading.Event, revision: int, acquire: Callable[[], Any]) -> None:
         self.lease, self.lost, self.revision, self.acquire = lease, lost, revision, acquire
-        # The latest revision at which this lease is known to have been waiting.
-        self.after = revision
         self.fence: int | None = None
         self.woken = Signal()
 
@@ -58,9 +56,6 @@ class _Queue:
         self.name = name
         self.waiters: dict[int, Waiter] = {}
         self.head: Waiter | None = None
-        # Set if members run version 0.2.0, which does not support polling for one specific lease. The first waiter then
-        # reads every change of the lock instead.
-        self.reads_all = False
 
 
 class Waiters:
@@ -90,8 +85,7 @@ class Waiters:
                     continue
                 yield Switch(UNLIMITED)
                 with interruptible():
-                    poll = self._read_all if queue.reads_all else self._poll
-                    poll(queue, waiter, left, min(timeout, left))
+                    self._poll(queue, waiter, left, min(timeout, left))
                 yield Switch(self._pool)
         finally:
             self._leave(queue, waiter)
@@ -116,14 +110,11 @@ class Waiters:
     def _poll(self, queue: _Queue, head: Waiter, wait: float, timeout: float) -> None:
         start = time.monotonic()
         hint = self._feed.poll_turn(queue.name, head.lease, head.revision, wait, timeout)
-        if hint is None:
-            queue.reads_all = True
-            return
         with self._lock:
             named = [(queue.waiters.get(lease), fence) for lease, fence in hint.fences.items()]
         fences = [fence for each, fence in named if each and each.fence is None and fence > each.revision]
         if fences:
-            self._read(queue, head, min(fences) - 1, 0, timeout)
+            self._read(queue, head, min(fences) - 1, timeout)
         if head.fence is None and not hint.is_queued:
             head.fence = head.acquire()["fence"]
         if head.fence is None:
@@ -131,18 +122,13 @@ class Waiters:
             self._feed.move_on()
             time.sleep(max(0, start + min(wait, ROUND_PAUSE_SECONDS) - time.monotonic()))
 
-    def _read_all(self, queue: _Queue, head: Waiter, wait: float, timeout: float) -> None:
-        with self._lock:
-            last = min(queue.waiters.values(), key=lambda each: each.after)
-        self._read(queue, last, last.after, wait, timeout)
-
-    def _read(self, queue: _Queue, waiter: Waiter, after: int, wait: float, timeout: float) -> None:
+    def _read(self, queue: _Queue, waiter: Waiter, after: int, timeout: float) -> None:
         """Reads the signed changes after a revision, and wakes the waiters that acquired the lock.
 
         If those changes are not available, `waiter` repeats its acquire request.
         """
         try:
-            through, changes = self._feed.poll("locks", queue.name, after, wait, timeout)
+            _, changes = self._feed.poll("locks", queue.name, after, 0, timeout)
         except StateError as refused:
             # FUTURE_REVISION can occur because `after` may be derived from a fence that one member reported. The error
             # then means that the reported fence was false.
@@ -154,16 +140,13 @@ class Waiters:
         fences = {each["lease"]: each["revision"] for each in acquired}
         with self._lock:
             for each in queue.waiters.values():
-                if each.after >= after:
-                    each.after = max(each.after, through)
                 if each.lease in fences:
                     each.fence = fences[each.lease]
                     each.woken.set()
 
     def _acquire_again(self, waiter: Waiter) -> None:
         try:
-            status = waiter.acquire()
-            waiter.fence, waiter.after = status["fence"], status["revision"]
+            waiter.fence = waiter.acquire()["fence"]
         except StateError as refused:
             if refused.code != "LEASE_ENDED":
                 raise

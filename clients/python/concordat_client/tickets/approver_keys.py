@@ -37,8 +37,6 @@ def _look_up(session: Session, keys: tuple[str, ...], timeout: float) -> Approve
 
 
 def keys_of(session: Session, policy: Policy, timeout: float) -> ApproverKeys:
-    if session.lacks("admitted_clients"):
-        return ApproverKeys()
     keys = tuple(key for each in policy["approvers"] for key in each.get("keys", [each["id"]]))
     return _look_up(session, keys, timeout)
 

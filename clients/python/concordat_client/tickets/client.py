@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, cast
 
 from ..answers import Json
-from ..protocol_version import ProtocolFeature, supports
+from ..protocol_version import supports
 from ..state.errors import refusal
 from ..state.requests import TIMEOUT_SECONDS, check_choice, check_integer, check_name, check_seconds, request_of
 from ..state.session import Session
@@ -53,17 +53,6 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 LISTED_MAX = 200
-
-
-def _features_of(terms: Mapping[str, Any]) -> Iterator[tuple[ProtocolFeature, str]]:
-    """Yields the protocol features that a policy's terms use, and their subjects. The terms are not validated yet."""
-    if any(terms.get(field) is not None for field in ("cost_from", "tiers", "unit")):
-        yield "derived_costs", "policies with cost_from, tiers or a unit"
-    approvers = terms.get("approvers")
-    if isinstance(approvers, (list, tuple)) and any(isinstance(each, Mapping) and "keys" in each for each in approvers):
-        yield "approver_keys", "approvers with other keys"
-    if terms.get("if_version") is not None:
-        yield "conditional_policies", "policy changes with if_version"
 
 
 def _action_fields(kind: str, action: TicketAction) -> dict[str, object]:
@@ -160,7 +149,7 @@ class Tickets:
         earlier = None if again is None else id_of(again)
         fields: dict[str, object] = {"kind": kind, "key": key, "resource": resource, "again": earlier, **terms}
         text = arguments_text(arguments)
-        if cost_max is None and not supports(self._session().protocol or 0, "required_costs"):
+        if cost_max is None and not supports(self._session().protocol, "required_costs"):
             policies = self.policies(timeout=timeout)
             check_cost_not_needed(kind, earlier, policies, lambda: self.find(kind, key, timeout=timeout))
         if salt is not None:
@@ -186,16 +175,12 @@ class Tickets:
     ) -> Ticket | None:
         """Returns the ticket that has this kind and idempotency key, or None.
 
-        From protocol 5 on, the ticket is `partial` if it has shrunk, or is hidden from this client. It then has the
-        `digest` and `resource` of `action` if they match.
+        The ticket is `partial` if it has shrunk, or is hidden from this client. It then has the `digest` and `resource`
+        of `action` if they match.
         """
         check_identifier("kind", kind)
         check_name("key", key)
-        fields = None if action is None else _action_fields(kind, action)
-        ticket: Ticket | None = self._ticket("find_ticket", timeout, kind=kind, key=key)
-        # Older protocols reject the fields of an action. A partial ticket shows that the swarm accepts them.
-        if ticket is None or "partial" not in ticket or fields is None:
-            return ticket
+        fields = {"kind": kind} if action is None else _action_fields(kind, action)
         return self._ticket("find_ticket", timeout, key=key, **fields)
 
     def equal(
@@ -206,7 +191,7 @@ class Tickets:
         by_position: bool | None = None,
         timeout: float = TIMEOUT_SECONDS,
     ) -> EqualTickets:
-        """Finds the tickets of an action under any key. Requires protocol 5. `timeout` applies to each page.
+        """Finds the tickets of an action under any key. `timeout` applies to each page.
 
         These are its three newest runs, its three newest waiting tickets, and all `started` and `unsure` tickets whose
         arguments are the same or differ only by additional fields.
@@ -223,7 +208,6 @@ class Tickets:
         if isinstance(ignore, str):
             raise refusal("INVALID_FIELD", "ignore: must be a list of JSON pointers, not one string")
         question = {**_equal_question(subject), "ignore": [*ignore] if ignore else None, "by_position": by_position}
-        self._session().require_protocol("equal_search", "searches for equal actions", timeout)
         # A ticket that ends between two pages can be on both.
         by_id: dict[int, Ticket] = {}
         before = None
@@ -237,15 +221,14 @@ class Tickets:
     def rejections(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> EarlierRejections:
         """Finds the votes against other tickets that have this ticket's action or key, among those that you may read.
 
-        Check them before you approve: a call requests a new ticket if a rejected one lapses. Before protocol 6, only
-        the newest tickets of the kind are searched, and `complete` is False if there are more.
+        Check them before you approve: a call requests a new ticket if a rejected one lapses. `complete` is False if not
+        all tickets were searched.
 
         Example:
             earlier = approver.tickets.rejections(ticket)
             if earlier["complete"] and not earlier["votes"]:
                 approver.tickets.vote(ticket, True)
         """
-        # The response also names the current protocol, so the first call after an upgrade does not rely on lists.
         own = self.get(ticket, timeout=timeout)
         return earlier_rejections(self._session(), own, timeout)
 
@@ -408,10 +391,8 @@ class Tickets:
         to `cost_max`, or to 0 for `no_effect`. The ticket stores only the digest of the string `result`.
 
         With `early`, operators can settle before `use_by`, which a wrong date can put far into the future. First make
-        sure that no resource accepts the receipt. The ticket key stays used until `use_by`. Requires protocol 5.
+        sure that no resource accepts the receipt. The ticket key stays used until `use_by`.
         """
-        if early:
-            self._session().require_protocol("early_settlement", "early settlements", timeout)
         check_cents("cost", cost)
         end = {"outcome": outcome, "cost": cost, "result": None if result is None else result_digest(result)}
         return self._ticket("finish", timeout, ticket=id_of(ticket), reason=reason, early=early or None, **end)
@@ -446,11 +427,6 @@ class Tickets:
         if not isinstance(terms, Mapping) or "op" in terms or not all(isinstance(name, str) for name in terms):
             raise refusal("INVALID_FIELD", "terms: must be a dictionary with the fields of a policy")
         terms = with_remember_ms(terms)
-        if any(terms.get(field) is not None for field in ("remember_ms", "shrink_early")):
-            subject = "policies with remember_ms, shrink_early or a keep_ms below 30 days"
-            self._session().require_protocol("key_records", subject, timeout)
-        for feature, subject in _features_of(terms):
-            self._session().require_protocol(feature, subject, timeout)
         if replace is not True and isinstance(terms.get("name"), str):
             check_omissions(lambda: self.policy(terms["name"], timeout=timeout), terms)
         return cast(Policy, self._run("set_policy", timeout, **{**terms, "version": None})["policy"])
@@ -469,9 +445,8 @@ class Tickets:
     def restart_budget(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> Budget:
         """Starts a new window of a budget now: `spent` becomes 0, and reservations are kept.
 
-        Use it when a wrong date keeps the window from ending. Requires an operator key and protocol 5.
+        Use it when a wrong date keeps the window from ending. Requires an operator key.
         """
-        self._session().require_protocol("budget_restarts", "restarts of budgets", timeout)
         return cast(Budget, self._run("restart_budget", timeout, name=name)["budget"])
 
     def halt(

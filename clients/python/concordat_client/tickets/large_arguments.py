@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import time
 from collections.abc import Callable
 from typing import Any, cast
@@ -38,7 +37,9 @@ def ask_with_arguments(session: Session, fields: dict[str, object], text: str, d
     if len(data) <= INLINE_BYTES_MAX:
         return ask(arguments=text)
     if len(data) > ARGUMENT_BYTES_MAX:
-        raise _too_large(data, ARGUMENT_BYTES_MAX, "(1 MiB): split the action into smaller ones")
+        problem = f"arguments: have {len(data)} bytes as JSON, but the limit is {ARGUMENT_BYTES_MAX} bytes (1 MiB)"
+        details = {"limit": "arguments_bytes", "max": ARGUMENT_BYTES_MAX}
+        raise refusal("INVALID_FIELD", f"{problem}: split the action into smaller ones", details)
     size = PART_BYTES if session.batch_bytes_max >= 2 * PART_BYTES else SMALL_PART_BYTES
     parts = [data[start : start + size] for start in range(0, len(data), size)]
     hashes = [hashlib.sha256(part).hexdigest() for part in parts]
@@ -46,9 +47,6 @@ def ask_with_arguments(session: Session, fields: dict[str, object], text: str, d
         try:
             return ask(digest=digest, parts=hashes)
         except StateError as error:
-            if error.code == "INVALID_FIELD" and re.search(r"\bparts\b", error.message):
-                advice = "(16 KiB) until the swarm uses protocol 3: see `concordat member upgrade`"
-                raise _too_large(data, INLINE_BYTES_MAX, advice) from None
             if error.code != "PARTS_MISSING":
                 raise
             missing = error.details["missing"]
@@ -82,8 +80,3 @@ def _runner(session: Session, timeout: float) -> Callable[..., Any]:
     check_seconds("timeout", timeout)
     deadline = time.monotonic() + timeout
     return lambda op, **fields: session.run(request_of(op, **fields), max(0, deadline - time.monotonic()))
-
-
-def _too_large(data: bytes, limit: int, rest: str) -> StateError:
-    message = f"arguments: have {len(data)} bytes as JSON, but the limit is {limit} bytes {rest}"
-    return refusal("INVALID_FIELD", message, {"limit": "arguments_bytes", "max": limit})

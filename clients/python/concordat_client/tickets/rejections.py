@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any, Literal, cast
 
-from ..state.errors import StateError
 from ..state.requests import request_of
 from ..state.session import Session
 from .answers import EarlierRejection, EarlierRejections, Ticket
@@ -56,25 +55,13 @@ def rejections_among(own: Ticket, tickets: Iterable[Ticket], complete: bool) -> 
     return {"votes": [found[each] for each in listed], "omitted": len(found) - len(listed), "complete": complete}
 
 
-def _ask_members(session: Session, own: Ticket, timeout: float) -> EarlierRejections | None:
-    """Returns None if the members have no complete index of rejections."""
-    if session.lacks("earlier_rejections"):
-        return None
-    action = {"kind": own["kind"], "resource": own["resource"], "digest": own["digest"]}
-    try:
-        page: Any = session.run(request_of("equal_tickets", ticket=own["id"], before=1, **action), timeout)
-    except StateError as error:
-        # A client without a genesis learns only from this failure that the protocol is older than 5.
-        if error.code in ("INVALID_FIELD", "NOT_SUPPORTED"):
-            return None
-        raise
-    return cast("EarlierRejections | None", page.get("rejections"))
-
-
 def earlier_rejections(session: Session, own: Ticket, timeout: float) -> EarlierRejections:
     """Implements `Tickets.rejections`."""
-    if (found := _ask_members(session, own, timeout)) is not None:
-        return found
+    action = {"kind": own["kind"], "resource": own["resource"], "digest": own["digest"]}
+    found = session.run(request_of("equal_tickets", ticket=own["id"], before=1, **action), timeout)
+    if "rejections" in found:
+        return cast(EarlierRejections, found["rejections"])
+    # After a migration, members omit the field until they have indexed the tickets of older protocols.
     listed: list[Ticket] = []
     before = None
     for _ in range(PAGES_MAX):

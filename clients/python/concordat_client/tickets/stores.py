@@ -268,8 +268,7 @@ class TicketRows:
             classify_failure(raised, transaction, lambda: table.get(transaction, own_row) == before)
             raise
         if not self._marks_begun and table.get(transaction, self.key) is not None:
-            # Another call has stored an outcome despite the lock rows. This happens if that call runs version 0.2.0,
-            # which ignores them, or if the table has no primary key.
+            # Another call has stored an outcome despite the lock rows. This happens if the table has no primary key.
             self._may_have_lost = True
             raise RuntimeError("another call has committed this ticket meanwhile: this run is rolled back")
         # If the row changed, the effect rolled the transaction back and then continued. Only some of its writes may be

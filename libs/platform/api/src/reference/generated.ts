@@ -1,11 +1,5 @@
-import { FIRST_PROTOCOL, PROTOCOL_VERSION } from '@concordat/protocol';
-import {
-  FAILURE_MESSAGES,
-  operationEntry,
-  operationNames,
-  PLAIN_MESSAGES,
-  type StateOperationName,
-} from '@concordat/shared-state';
+import { FIRST_PROTOCOL, OLDEST_SERVED_PROTOCOL, PROTOCOL_VERSION, type ProtocolFeature } from '@concordat/protocol';
+import { FAILURE_MESSAGES, operationEntry, operationNames, type StateOperationName } from '@concordat/shared-state';
 import { isInternal } from '../operation';
 import type { Route } from '../routes';
 import { ALL_OPERATIONS, type NamedOperation, type OperationName } from '../table';
@@ -61,12 +55,6 @@ function pythonText(text: string): string {
   return line(text).length < 120 ? line(text) : (text.match(/.{1,90}(?: |$)/g) ?? []).map(line).join('\n');
 }
 
-const pythonMessages = Object.entries(PLAIN_MESSAGES).flatMap(([code, entries]) => [
-  `    "${code}": [`,
-  ...entries.flatMap((texts) => ['        (', ...texts.map((text) => `${pythonText(text)},`), '        ),']),
-  '    ],',
-]);
-
 function pythonReason([reason, text]: [string, string]): string[] {
   const line = `        "${reason}": ${JSON.stringify(text)},`;
   return line.length <= 120 ? [line] : [`        "${reason}": (`, pythonText(text), '        ),'];
@@ -78,19 +66,29 @@ const pythonCatalogue = Object.entries(FAILURE_MESSAGES).flatMap(([code, reasons
   '    },',
 ]);
 
-const pythonFeatures = Object.entries(FIRST_PROTOCOL).map(([feature, protocol]) => ({
-  name: feature.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
-  protocol,
-}));
+/** The features of all served protocols that the Python client needs, to verify old epochs and to find old tickets. */
+const PAST_FEATURES: readonly ProtocolFeature[] = ['fastPath', 'stableToolKeys'];
+const NEW_FEATURES = (Object.keys(FIRST_PROTOCOL) as ProtocolFeature[]).filter(
+  (feature) => FIRST_PROTOCOL[feature] > OLDEST_SERVED_PROTOCOL,
+);
+
+const pythonName = (feature: ProtocolFeature): string =>
+  `"${feature.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)}"`;
+
+const pythonFeatures = (type: string, table: string, features: readonly ProtocolFeature[]): string[] => [
+  `${type} = Literal[`,
+  ...features.map((feature) => `    ${pythonName(feature)},`),
+  ']',
+  `${table}: dict[${type}, int] = {`,
+  ...features.map((feature) => `    ${pythonName(feature)}: ${FIRST_PROTOCOL[feature]},`),
+  '}',
+];
 
 const pythonProtocols = [
   `PROTOCOL_VERSION = ${PROTOCOL_VERSION}`,
-  'ProtocolFeature = Literal[',
-  ...pythonFeatures.map(({ name }) => `    "${name}",`),
-  ']',
-  'FIRST_PROTOCOL: dict[ProtocolFeature, int] = {',
-  ...pythonFeatures.map(({ name, protocol }) => `    "${name}": ${protocol},`),
-  '}',
+  `OLDEST_SERVED_PROTOCOL = ${OLDEST_SERVED_PROTOCOL}`,
+  ...pythonFeatures('NewFeature', '_NEW_FEATURES', NEW_FEATURES),
+  ...pythonFeatures('PastFeature', '_PAST_FEATURES', PAST_FEATURES),
 ];
 
 const specified = called.filter(({ name, topic }) => topic === 'Proposals' || ALSO_SPECIFIED.includes(name));
@@ -106,9 +104,6 @@ export const GENERATED: Readonly<Record<string, string | Readonly<Record<string,
   },
   'clients/python/concordat_client/operations.py': {
     operations: ['OPERATIONS = {', ...called.flatMap(pythonLines), '}'].join('\n'),
-  },
-  'clients/python/concordat_client/state/plain_messages.py': {
-    messages: ['PLAIN_MESSAGES = {', ...pythonMessages, '}'].join('\n'),
   },
   'clients/python/concordat_client/state/failure_catalogue.py': {
     catalogue: ['FAILURE_MESSAGES = {', ...pythonCatalogue, '}'].join('\n'),
