@@ -16,7 +16,7 @@ from concordat_client.approvals.local_swarm import ensure_key
 from concordat_client.commands import main
 from concordat_client.contexts.context_file import CONTEXT_BYTES_MAX, FORMAT
 from concordat_client.contexts.resolver import resolve_context
-from concordat_client.contexts.settings import Settings, context_settings
+from concordat_client.contexts.settings import Settings, _read_token, context_settings
 from concordat_client.envelope import client_name
 
 from .fakes import EPOCH, GENESIS, Member, golden
@@ -125,6 +125,13 @@ class EntryPoints(unittest.TestCase):
     def test_the_key_of_the_context_proves_access_for_another_signing_key(self) -> None:
         self.assertNotIn(self.agent, Swarm(context=Path("agent"), key=Key()).decide(1)["proposal_id"])
         self.assertIn(self.agent, self.member.calls[0].bearer)
+
+    def test_a_token_file_may_have_a_byte_order_mark(self) -> None:
+        file = folder_of(self) / "token"
+        for encoding in "utf-8", "utf-16-le", "utf-16-be":
+            with self.subTest(encoding):
+                file.write_bytes("\ufeffsecret\r\n".encode(encoding))
+                self.assertEqual(_read_token(file), "secret")
 
     def test_a_context_file_has_a_size_limit(self) -> None:
         text = Path("agent/context.json").read_text()

@@ -112,8 +112,9 @@ def _parse(file: Path) -> Context:
         data = opened.read(CONTEXT_BYTES_MAX + 1)
     if len(data) > CONTEXT_BYTES_MAX:
         raise ValueError(f"it exceeds the limit of {CONTEXT_BYTES_MAX} bytes")
-    fields = json.loads(data, object_pairs_hook=object_once)
-    _check_fields(fields, data.decode(json.detect_encoding(data), errors="replace"))
+    text = data.decode(json.detect_encoding(data))
+    fields = json.loads(text, object_pairs_hook=object_once)
+    _check_fields(fields, text)
     folder = _without_volume_version(file.resolve().parent)
     members = checked_members(fields.get("members", []))
     for member in (each for each in members if "ca" in each):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -45,7 +46,7 @@ def genesis_of(context: Context) -> Json:
 
 def _read_token(file: Path) -> str:
     data = file.read_bytes()
-    token = bare_token(data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"))
+    token = bare_token(data.decode(json.detect_encoding(data)))
     if not token:
         raise ValueError("it is empty: write your API token to it")
     return token
