@@ -30,7 +30,7 @@ export const FOUNDING_OPERATORS = [
     name: 'local-change-begins-with-too-few-keys',
     section: '16',
     rule: "A local swarm does not touch a member's files unless it has the keys to complete the change.",
-    patches: [patch('local-swarm/members/local-operators', ' || this.keyFiles.length < this.threshold', '')],
+    patches: [patch('local-swarm/members/local-operators', 'this.keyFiles.length < threshold', 'false')],
     killers: [test('local-swarm/members/local-operators')],
   },
   {

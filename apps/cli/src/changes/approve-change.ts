@@ -30,6 +30,8 @@ export interface Applied {
   readonly revision: number;
   readonly effective_epoch?: number;
   readonly first_sequence?: number;
+  /** The members' warning about the quorum after the change. */
+  readonly warning?: string;
 }
 
 /** A change, or a function that builds it from the swarm's verified state. */
@@ -114,7 +116,8 @@ export async function settle(swarm: StateClient, outcome: ApprovalOutcome, optio
   const { effective_epoch: epoch } = applied;
   const isEffective =
     epoch === undefined || (options.wait !== false && (await hasStarted(swarm, epoch, options.timeoutMs)));
-  return { status: isEffective ? 'effective' : 'accepted', ...applied };
+  const { warning } = outcome;
+  return { status: isEffective ? 'effective' : 'accepted', ...applied, ...(warning !== undefined && { warning }) };
 }
 
 /**

@@ -1,13 +1,6 @@
 // What the `concordat` command shares with the libraries behind it: errors and exit codes, text, files and calls
 // to a member.
 export { cliMain, guardMain, mcpBundle, memberMain, packageRoot } from './bundles';
-export {
-  ChangeRequester,
-  proveMemberKey,
-  type ChangeSettings,
-  type ProvenKey,
-  type RequestedChange,
-} from './change-requester';
 export { commandLine, shellWord } from './command-line';
 export {
   CONTEXT_FILE,
@@ -36,11 +29,13 @@ export { createGenesis, genesisText, readGenesisFile, UNNAMED_GENESIS, writeGene
 export { HttpApi, type ChangeState, type HttpCallOptions, type ProposalState } from './http-api';
 export { hasFormat, placeIn, readBallot, readBytes, readChain, readJson, readSwarmKey, readText } from './input-file';
 export { inputBytes, inputChunks, isInputStream, isStandardInput, STANDARD_STREAM } from './input-stream';
+export { proveMemberKey, type ProvenKey } from './key-proof';
 export { aborted, FORCE_STOP_AFTER_MS, processLifetime, type Lifetime } from './lifetime';
 export { createMemberKeys, keyFileOf, localNodeId, makeKey, OPERATOR_KEY, readMemberKey } from './member-keys';
 export { fileStep, writing } from './output-file';
 export { isSamePath, isWithin, realPath } from './paths';
 export { offlineEnvironment } from './offline-environment';
+export { requestAsQuorum, type QuorumSettings } from './quorum-request';
 export { renderTable } from './render-table';
 export type { Progress, Reporter } from './reporter';
 export { retryAfterMs } from './retry-after';

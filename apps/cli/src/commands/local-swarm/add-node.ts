@@ -18,6 +18,7 @@ import {
   EXIT,
   memberMain,
   processLifetime,
+  proveMemberKey,
   readGenesisFile,
   readMemberKey,
   type ExitCode,
@@ -26,7 +27,8 @@ import { type Command } from 'commander';
 import { accessOf, brokerUrlOf } from '../../discovery/broker';
 import { folderOption, PartOption } from '../../discovery/parts';
 import { warnOfQuorum } from '../../changes/approve-change';
-import { printRequest } from '../membership/change-request';
+import { describeChange, reportOf } from '../../changes/member-report';
+import { apiOf } from '../../member-api';
 import { subjectToken } from '../../arguments/options';
 import { memberUrlOf, serverOption, tokenOf, type ServerOptions, type Session } from '../../session';
 
@@ -119,21 +121,14 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
     const { signal } = lifetime;
     const waiting = { signal, output: session.output };
     await swarm.start(waiting, following);
-    const { requester } = operators;
-    const change = { kind: 'join', ...(await requester.proven(node, readMemberKey(memberFiles.keyFile))) } as const;
-    const code = await requester.submit<ExitCode>({
-      build: () => change,
-      approve: async () => {
-        await operators.approve(change);
-        warnOfQuorum(operators, session);
-        return EXIT.done;
-      },
-      awaitRequest: (sent) => printRequest(sent, true, session),
-    });
-    if (code !== EXIT.done) return code;
+    const change = { kind: 'join', ...proveMemberKey(genesis, node, readMemberKey(memberFiles.keyFile)) } as const;
+    const applied = await operators.approve(change);
+    warnOfQuorum(applied, session);
     const [member] = swarm.members;
     // The new member enters the new epoch slightly later than the member that handled the join request.
     if (member !== undefined) await untilItVotes(member, waiting);
+    const report = await reportOf(change, { status: 'effective', ...applied }, apiOf(options, session), genesisFile);
+    session.output.result(report, () => describeChange(report));
     const ready = { event: 'ready', node_id: node, url: member?.url, pid: member?.process.pid };
     session.output.result(
       ready,

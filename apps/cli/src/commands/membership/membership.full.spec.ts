@@ -8,7 +8,6 @@ import {
   encodeSystemRequest,
   parseApprovalsText,
   type Genesis,
-  genesisToJson,
   sequence,
   swarmId,
   toBase64Url,
@@ -31,7 +30,7 @@ const membershipOf = (genesis: Genesis) =>
     proves: (proof, { nodeId }) => toBase64Url(proof) === 'Cf8A' && nodeId === 'node-3',
   });
 
-describe("the CLI's membership commands", () => {
+describe("the CLI's membership commands with the keys of a quorum of members", () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   let genesis: Genesis;
@@ -39,7 +38,7 @@ describe("the CLI's membership commands", () => {
   let server: FakeServer;
   let status = 'effective';
   /** The newest protocol that the contacted member supports. */
-  let known = 1;
+  let known = 6;
 
   /** Validates a request as real members do: the operation, the approvals, and the proof of possession of a new key. */
   const judge =
@@ -61,18 +60,8 @@ describe("the CLI's membership commands", () => {
 
   beforeAll(async () => {
     const made = await run([
-      ...[
-        'setup',
-        'genesis',
-        '--protocol-version',
-        '1',
-        '--nodes',
-        '4',
-        '--keys',
-        folder.path,
-        '--out',
-        file('genesis.json'),
-      ],
+      ...['setup', 'genesis', '--protocol-version', '6', '--nodes', '4', '--keys', folder.path],
+      ...['--out', file('genesis.json')],
       ...['--operator-key-out', file('operator.json')],
     ]);
     if (made.exitCode !== EXIT.done) throw new Error(made.err);
@@ -114,7 +103,7 @@ describe("the CLI's membership commands", () => {
       'POST /api/v1/cluster/upgrade': judge('upgrade'),
       'GET /api/v1/health': () => ({ body: { status: 'healthy', node_id: 'node-2', protocol: known } }),
     });
-    for (const name of ['new.json', 'next.json', 'stranger.json'])
+    for (const name of ['new.json', 'next.json'])
       expect((await run(['setup', 'key', file(name)])).exitCode).toBe(EXIT.done);
     writeFileSync(file('proof'), Uint8Array.of(9, 255, 0));
   });
@@ -127,12 +116,14 @@ describe("the CLI's membership commands", () => {
     folder.remove();
   });
 
-  const ask = (...args: string[]): Promise<Captured> =>
+  const runAt = (...args: string[]): Promise<Captured> =>
     run([...args, '--genesis', file('genesis.json'), '--server', server.url]);
-  const what = (...args: string[]): Promise<Captured> => ask('member', 'what-if', ...args);
+  const what = (...args: string[]): Promise<Captured> => runAt('member', 'what-if', ...args);
   const key = (node: string): string => join(folder.path, node, 'key.json');
+  const keys = (...nodes: string[]): string[] => nodes.flatMap((node) => ['--member-key', key(node)]);
+  const ask = (...args: string[]): Promise<Captured> => runAt(...args, ...keys('node-0', 'node-1', 'node-2'));
 
-  it("`join` adds a member and `rotate` replaces a member's key, both signed with the default operator key", async () => {
+  it("`join` adds a member and `rotate` replaces a member's key", async () => {
     const more = ['--capability', 'planning', '--capability', 'vision', '--initial-reputation', '0.25', '--f', '1'];
     const joined = await ask('member', 'join', '--node-id', 'node-4', '--key', file('new.json'), ...more);
     expect(joined).toMatchObject({
@@ -150,7 +141,7 @@ describe("the CLI's membership commands", () => {
     expect(server.requests.at(-1)?.url).toBe('/api/v1/cluster/rotate?wait=epoch&timeout_ms=30000');
   });
 
-  it("are rejected if the operator's last nonce is a future timestamp, and succeed once --nonce-above selects a higher nonce", async () => {
+  it("are rejected if the members' last nonce is a future timestamp, and succeed once --nonce-above selects a higher nonce", async () => {
     const score = ['member', 'reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
     const ahead = Date.now() + 3_600_000;
     expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
@@ -177,56 +168,22 @@ describe("the CLI's membership commands", () => {
     ]);
   });
 
-  it("in a local cluster, still succeed after the operator's clock is set back by an hour, but not by a year", async () => {
-    const local = { ...genesis, local: true } as const;
-    writeFileSync(file('local.json'), JSON.stringify(genesisToJson(local)));
-    membership = membershipOf(local);
-    const score = ['member', 'reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'late'];
-    const now = Date.now();
-    const clock = jest.spyOn(Date, 'now');
-    try {
-      for (const [aheadMs, expected] of [
-        [3_600_000, EXIT.done],
-        [0, EXIT.done],
-        [366 * 86_400_000, EXIT.done],
-        [0, EXIT.no],
-      ] as const) {
-        clock.mockReturnValue(now + aheadMs);
-        expect((await run([...score, '--genesis', file('local.json'), '--server', server.url])).exitCode).toBe(
-          expected,
-        );
-      }
-    } finally {
-      clock.mockRestore();
-    }
-  });
-
   it('`upgrade` records that a member supports a newer protocol version, but refuses to record a downgrade', async () => {
     const told = () => membership.next?.members.map(({ protocol }) => protocol);
     expect(await ask('member', 'upgrade')).toMatchObject({
       exitCode: EXIT.done,
-      out: expect.stringContaining('supports protocol 1') as string,
+      out: expect.stringContaining('supports protocol 6') as string,
     });
     expect(told()).toBeUndefined();
-    known = 3;
+    known = 8;
     expect((await ask('member', 'upgrade')).exitCode).toBe(EXIT.done);
-    expect(told()).toEqual([1, 1, 3, 1]);
-    known = 2;
-    const outdated = 'node-2 supports only protocol 2, but the swarm has recorded protocol 3';
+    expect(told()).toEqual([6, 6, 8, 6]);
+    known = 7;
+    const outdated = 'node-2 supports only protocol 7, but the swarm has recorded protocol 8';
     expect(await ask('member', 'upgrade')).toMatchObject({
       exitCode: EXIT.no,
       err: expect.stringContaining(outdated) as string,
     });
-  });
-
-  it('`upgrade` says what remembered keys need, only on the way to protocol 5', async () => {
-    known = 4;
-    expect((await ask('member', 'upgrade')).err).not.toContain('remember');
-    known = 5;
-    expect((await ask('member', 'upgrade')).err).toMatch(
-      /for 400 days.*1,000 tickets a day add 45\.8 MiB.*`concordat status`/,
-    );
-    expect((await ask('member', 'upgrade')).err).not.toContain('remember');
   });
 
   it("`isolate` (suspend a member's voting rights) by default uses the newest proof of misbehaviour that the contacted server has", async () => {
@@ -238,31 +195,16 @@ describe("the CLI's membership commands", () => {
     });
   });
 
-  it('accept signatures from a quorum of members instead of an operator', async () => {
-    const keys = (...nodes: string[]): string[] => nodes.flatMap((node) => ['--member-key', key(node)]);
-    expect(
-      (await ask('member', 'leave', '--node-id', 'node-3', '--f', '0', ...keys('node-0', 'node-1'))).exitCode,
-    ).toBe(EXIT.no);
+  it('fail with fewer keys than a quorum', async () => {
+    const leave = ['member', 'leave', '--node-id', 'node-3', '--f', '0'];
+    expect(await runAt(...leave, ...keys('node-0', 'node-1'))).toMatchObject({
+      exitCode: EXIT.no,
+      err: expect.stringContaining('approved neither') as string,
+    });
     expect(membership.next).toBeUndefined();
-    const enough = await ask(
-      'member',
-      'leave',
-      '--node-id',
-      'node-3',
-      '--f',
-      '0',
-      ...keys('node-0', 'node-1', 'node-2'),
-    );
-    expect(enough.exitCode).toBe(EXIT.done);
   });
 
   const failures: readonly [name: string, args: () => string[], exitCode: ExitCode, says: string][] = [
-    [
-      'a key that does not belong to an operator',
-      () => ['member', 'release', '--node-id', 'node-1', '--operator-key', file('stranger.json')],
-      EXIT.no,
-      'approved neither',
-    ],
     [
       'the removal of a non-member',
       () => ['member', 'leave', '--node-id', 'node-9'],
@@ -271,16 +213,7 @@ describe("the CLI's membership commands", () => {
     ],
     [
       '--operator-key together with --member-key',
-      () => [
-        'member',
-        'release',
-        '--node-id',
-        'node-1',
-        '--operator-key',
-        file('operator.json'),
-        '--member-key',
-        key('node-0'),
-      ],
+      () => ['member', 'release', '--node-id', 'node-1', '--operator-key', file('operator.json')],
       EXIT.usage,
       'not both',
     ],
@@ -382,7 +315,7 @@ describe("the CLI's membership commands", () => {
   });
 
   it('`epochs` verifies, prints and saves the epoch chain', async () => {
-    const said = await ask('audit', 'epochs', '--out', file('epochs.json'));
+    const said = await runAt('audit', 'epochs', '--out', file('epochs.json'));
     expect(said.exitCode).toBe(EXIT.done);
     expect(said.out).toMatch(/^│ 0 +│ 1 +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │ [0-9a-f]{64} │$/m);
     expect(said.out).toMatch(/^│ 1 +│ \d+ +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │ [0-9a-f]{64} │$/m);
@@ -390,7 +323,7 @@ describe("the CLI's membership commands", () => {
       format: EPOCH_CHAIN_FORMAT,
       changes: [{ table: { epoch: 1 } }],
     });
-    expect(await ask('audit', 'epochs', '--max-epoch-age', '0')).toMatchObject({
+    expect(await runAt('audit', 'epochs', '--max-epoch-age', '0')).toMatchObject({
       exitCode: EXIT.no,
       err: expect.stringContaining('but the limit is 0') as string,
     });
@@ -415,8 +348,8 @@ describe("the CLI's membership commands", () => {
     const read = (each: string) => readFileSync(join(folder, each), 'utf8');
     writeFileSync(join(folder, 'chain.json'), earlier);
     symlinkSync('chain.json', join(folder, 'link.json'));
-    const first = await ask('audit', 'epochs', '--out', join(folder, name));
-    expect(await ask('audit', 'epochs', '--out', join(folder, name))).toMatchObject({ exitCode: EXIT.done, err: '' });
+    const first = await runAt('audit', 'epochs', '--out', join(folder, name));
+    expect(await runAt('audit', 'epochs', '--out', join(folder, name))).toMatchObject({ exitCode: EXIT.done, err: '' });
     const old = readdirSync(folder).filter((each) => each.endsWith('.old'));
     expect(old.map(read)).toEqual(kept);
     expect(first.err.match(/chain\.json\.[\w-]+\.old/g) ?? []).toEqual(old);
@@ -428,9 +361,9 @@ describe("the CLI's membership commands", () => {
     ['keeps a longer', 2, true],
   ])('`epochs --out` %s chain of the same swarm', async (_, length, isKept) => {
     const out = join(mkdtempSync(file('chains-')), 'chain.json');
-    await ask('audit', 'epochs', '--out', out);
+    await runAt('audit', 'epochs', '--out', out);
     const chain = JSON.parse(readFileSync(out, 'utf8')) as { readonly changes: readonly unknown[] };
     writeFileSync(out, JSON.stringify({ ...chain, changes: Array.from({ length }, () => chain.changes[0]) }));
-    expect((await ask('audit', 'epochs', '--out', out)).err.includes('is kept as')).toBe(isKept);
+    expect((await runAt('audit', 'epochs', '--out', out)).err.includes('is kept as')).toBe(isKept);
   });
 });

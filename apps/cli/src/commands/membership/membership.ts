@@ -1,20 +1,26 @@
-import { toBase64Url } from '@concordat/protocol';
+import { type MemberChange, toBase64Url } from '@concordat/protocol';
 import {
-  type ChangeRequester,
+  type HttpApi,
   proveMemberKey,
   readGenesisFile,
   readMemberKey,
   usageError,
   type ProvenKey,
-  type RequestedChange,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { repeated } from '../../arguments/options';
 import { NODE_ID_OPTION, F_OPTION } from '../../arguments/member-options';
 import { warnOfDepartingClients } from '../../changes/departing-clients';
+import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { newestProof, proofIn } from '../audit/evidence';
-import { changeRequestOptions, number, requestChange, requesterOf, type ChangeRequestOptions } from './change-request';
+import {
+  changeRequestOptions,
+  number,
+  requestChange,
+  signsAsQuorum,
+  type ChangeRequestOptions,
+} from './change-request';
 import { readKeyProof } from './prove-key';
 
 /** The options of all membership commands. Each command uses only some of them. */
@@ -32,29 +38,23 @@ interface ChangeOptions extends ChangeRequestOptions {
 const PROOF_OPTION = ['--proof <file>', 'the file from `concordat member prove-key`, in place of --key'] as const;
 
 /** Returns the new key of a `join` or `rotate`, with its proof of possession. */
-async function newKey(
-  options: Omit<ChangeOptions, 'capability'>,
-  requester: ChangeRequester,
-  isPending: boolean,
-): Promise<ProvenKey> {
+async function newKey(options: Omit<ChangeOptions, 'capability'>, api: HttpApi): Promise<ProvenKey> {
   const { key, proof, nodeId, genesis } = options;
   if (proof !== undefined && key === undefined) return readKeyProof(proof, options);
   if (proof !== undefined || key === undefined) throw usageError('pass exactly one of --key and --proof.');
   const stored = readMemberKey(key);
-  return isPending ? proveMemberKey(readGenesisFile(genesis), nodeId, stored) : await requester.proven(nodeId, stored);
+  const position = signsAsQuorum(options) ? await api.call('get_cluster_status') : undefined;
+  return proveMemberKey(readGenesisFile(genesis), nodeId, stored, position);
 }
 
 /** Registers `concordat member join`, `leave`, `rotate`, `reputation`, `isolate` and `release`. */
 export function registerMembership(program: Command, session: Session): void {
   const command = (name: string, description: string): Command =>
     changeRequestOptions(program.command(name).description(description)).requiredOption(...NODE_ID_OPTION);
-  const action = (
-    run: (options: ChangeOptions, asking: ChangeRequester, isPending: boolean) => Promise<RequestedChange>,
-  ) =>
-    session.action(async (options: ChangeOptions) => {
-      const asking = requesterOf(options, session);
-      return requestChange(asking, (isPending) => run(options, asking, isPending), options, session);
-    });
+  const action = (build: (options: ChangeOptions, api: HttpApi) => Promise<MemberChange>) =>
+    session.action(async (options: ChangeOptions) =>
+      requestChange(await build(options, apiOf(options, session)), options, session),
+    );
 
   command(
     'join',
@@ -66,9 +66,9 @@ export function registerMembership(program: Command, session: Session): void {
     .option('--initial-reputation <number>', "the new member's reputation, from 0 to 1 (default: 1)", number)
     .option(...F_OPTION)
     .action(
-      action(async ({ capability, initialReputation, f, ...options }, asking, isPending) => ({
+      action(async ({ capability, initialReputation, f, ...options }, api) => ({
         kind: 'join',
-        ...(await newKey(options, asking, isPending)),
+        ...(await newKey(options, api)),
         ...(capability.length === 0 ? {} : { capabilities: capability }),
         ...(initialReputation === undefined ? {} : { initial_reputation: initialReputation }),
         ...(f === undefined ? {} : { f }),
@@ -77,7 +77,7 @@ export function registerMembership(program: Command, session: Session): void {
   command('leave', 'Remove a member from the member table.')
     .option(...F_OPTION)
     .action(
-      action(async ({ nodeId, f }, { api }) => {
+      action(async ({ nodeId, f }, api) => {
         await warnOfDepartingClients(api, nodeId, session.output);
         return { kind: 'leave', node_id: nodeId, ...(f === undefined ? {} : { f }) };
       }),
@@ -86,9 +86,9 @@ export function registerMembership(program: Command, session: Session): void {
     .option(...PROOF_OPTION)
     .option('--key <file>', 'the new private key file')
     .action(
-      action(async (options, asking, isPending) => ({
+      action(async (options, api) => ({
         kind: 'rotate',
-        ...(await newKey(options, asking, isPending)),
+        ...(await newKey(options, api)),
       })),
     );
   command('reputation', "Score a member's behaviour. The score makes up 30 % of the member's new reputation.")
@@ -102,7 +102,7 @@ export function registerMembership(program: Command, session: Session): void {
   command('isolate', 'Isolate a member that is proven to be Byzantine, so that its votes no longer count.')
     .option('--evidence <file>', 'evidence file (default: the newest evidence that the contacted member has stored)')
     .action(
-      action(async ({ nodeId, evidence, genesis }, { api }) => ({
+      action(async ({ nodeId, evidence, genesis }, api) => ({
         kind: 'isolate',
         node_id: nodeId,
         proof: toBase64Url(await (evidence === undefined ? newestProof(api, nodeId) : proofIn(evidence, api, genesis))),

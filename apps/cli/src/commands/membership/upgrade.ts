@@ -1,6 +1,7 @@
 import { CliError, EXIT } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { changeRequestOptions, requestChange, requesterOf, type ChangeRequestOptions } from './change-request';
+import { changeRequestOptions, requestChange, type ChangeRequestOptions } from './change-request';
+import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 
 /**
@@ -14,14 +15,13 @@ export function registerUpgrade(program: Command, session: Session): void {
       .description('Record in the swarm that the contacted member now runs a release that supports a newer protocol.'),
   ).action(
     session.action(async (options: ChangeRequestOptions) => {
-      const asking = requesterOf(options, session);
+      const api = apiOf(options, session);
       const [{ node_id: node, protocol }, { node_statuses: members }] = await Promise.all([
-        asking.api.call('get_health'),
-        asking.api.call('get_cluster_status'),
+        api.call('get_health'),
+        api.call('get_cluster_status'),
       ]);
       const recorded = members.find(({ node_id: name }) => name === node)?.protocol ?? 1;
-      if (recorded < protocol)
-        return requestChange(asking, () => ({ kind: 'upgrade', node_id: node, protocol }), options, session);
+      if (recorded < protocol) return requestChange({ kind: 'upgrade', node_id: node, protocol }, options, session);
       if (recorded > protocol)
         throw new CliError(
           EXIT.no,

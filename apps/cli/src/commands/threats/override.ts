@@ -1,7 +1,7 @@
 import { highestNonceIn } from '@concordat/consensus';
 import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote, type OperatorCommand } from '@concordat/guards';
-import { toBase64Url } from '@concordat/protocol';
-import { EXIT, type ExitCode, CliError, type RequestedChange } from '@concordat/tooling';
+import { type MemberChange, toBase64Url } from '@concordat/protocol';
+import { EXIT, type ExitCode, CliError } from '@concordat/tooling';
 import { Argument, type Command, type Option } from 'commander';
 import {
   type ApprovalOptions,
@@ -36,7 +36,7 @@ type Write = (signer: OperatorSigner) => SignedNote<'override'>;
  */
 function explained(detail: string): string {
   if ((highestNonceIn(detail) ?? 0) <= Date.now()) return detail;
-  return `${detail}: the earlier nonce was taken from a clock that was ahead of this machine's clock. Use \`concordat member isolate\` or \`concordat member release\` instead, which contact a member and can use a higher nonce`;
+  return `${detail}: the earlier nonce was taken from a clock that was ahead of this machine's clock. Use \`concordat member isolate\` or \`concordat member release\` instead, which need no nonce`;
 }
 
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
@@ -51,7 +51,7 @@ async function send(options: OverrideOptions, session: Session, write: Write): P
 const needsApprovals = async (options: OverrideOptions, session: Session): Promise<boolean> =>
   options.out !== undefined || needsSeveralOperators(options, session);
 
-async function changeMember(change: RequestedChange, options: OverrideOptions, session: Session): Promise<ExitCode> {
+async function changeMember(change: MemberChange, options: OverrideOptions, session: Session): Promise<ExitCode> {
   // A note to the orchestrator cannot carry `--force`.
   if (options.force === true || (await needsApprovals(options, session)))
     return printApplied(await approveChange(change, options, session), options, session);

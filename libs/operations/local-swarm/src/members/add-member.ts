@@ -1,7 +1,16 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isId } from '@concordat/protocol';
-import { CliError, EXIT, keepOutOfGit, localNodeId, makeKey, readMemberKey, usageError } from '@concordat/tooling';
+import {
+  CliError,
+  EXIT,
+  keepOutOfGit,
+  localNodeId,
+  makeKey,
+  proveMemberKey,
+  readMemberKey,
+  usageError,
+} from '@concordat/tooling';
 import { type MemberPaths, memberPathsIn, type SwarmState } from '../folder/state-folder';
 import { freePorts } from '../processes/ports';
 import { StartWait } from '../start/start-wait';
@@ -70,16 +79,16 @@ export async function addMember(wanted: string | undefined, { swarm, state, toke
         'NOT_HEALTHY',
         `${paths.nodeId} is not following the other members: ${laggard.reason}`,
       );
-    const proof = await operators.requester.proven(paths.nodeId, readMemberKey(paths.keyFile));
+    const proof = proveMemberKey(state.genesis, paths.nodeId, readMemberKey(paths.keyFile));
     isAsked = true;
-    const epoch = await operators.changeMember({ kind: 'join', ...proof });
+    const { effective_epoch: epoch, warning } = await operators.approve({ kind: 'join', ...proof });
     await untilItVotes(member);
     return {
       node_id: paths.nodeId,
       epoch,
       url: member.url,
       pid: member.process.pid ?? null,
-      warning: operators.warning,
+      warning,
     };
   } catch (thrown) {
     if (!isAsked) await swarm.drop(member);

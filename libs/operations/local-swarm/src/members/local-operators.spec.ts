@@ -20,13 +20,13 @@ describe('the administration tool of a local cluster', () => {
     const { access, table, file } = scene('removed');
     renameSync(file('operator-3.json'), file('operator-west.json'));
     const later = { ...table, operators: table.operators.slice(2), operatorThreshold: 1 };
-    expect(new LocalOperators(access, later).requester.settings.operatorKey).toBe(file('operator-west.json'));
+    expect(new LocalOperators(access, later).keyFiles).toEqual([file('operator-west.json')]);
   });
 
   it('refuses to start a change if it has fewer distinct operator keys than the required number of approvals', () => {
     const { access, table, file } = scene('few');
     writeFileSync(file('operator-3.json'), '{');
-    expect(new LocalOperators(access, table).threshold).toBe(2);
+    expect(new LocalOperators(access, table).keyFiles).toHaveLength(2);
     rmSync(file('operator-2.json'));
     copyFileSync(file('operator.json'), file('operator-2.json'));
     expect(() => new LocalOperators(access, table)).toThrow('the keys of 1 of the current operators');

@@ -1,15 +1,7 @@
 import { dirname } from 'node:path';
 import { connect, StateError } from '@concordat/client';
 import { genesisToJson, operatorThresholdOf, type EpochTable, type TableChange } from '@concordat/protocol';
-import {
-  ChangeRequester,
-  CliError,
-  EXIT,
-  fetchEpochs,
-  messageOf,
-  usageError,
-  type RequestedChange,
-} from '@concordat/tooling';
+import { CliError, EXIT, fetchEpochs, messageOf, usageError } from '@concordat/tooling';
 import { operatorKeyFiles } from '../folder/operator-keys';
 import { type SwarmState } from '../folder/state-folder';
 import { memberApi } from './member-api';
@@ -24,37 +16,33 @@ export interface LocalAccess {
   readonly token: string | undefined;
 }
 
+/** An applied change, whose epoch may not have begun. */
+export interface LocalChange {
+  readonly id: string;
+  readonly revision: number;
+  readonly effective_epoch: number;
+  readonly first_sequence: number;
+  /** The members' warning about the quorum after the change. */
+  readonly warning?: string;
+}
+
 /** Changes the member table of a local swarm with the operator keys in its directory. Each key gives one approval. */
 export class LocalOperators {
-  /** Signs with the first key. That is enough only if `threshold` is 1. */
-  readonly requester: ChangeRequester;
-  readonly threshold: number;
-  /** The members' warning about the quorum after the last change, if they had one. */
-  warning: string | undefined;
-  private readonly keyFiles: readonly string[];
+  /** The keys of the current operators. */
+  readonly keyFiles: readonly string[];
 
   /** Throws a CliError if the directory has fewer keys of the table's operators than the threshold. */
   constructor(
     private readonly access: LocalAccess,
     table: EpochTable,
   ) {
-    const { state, url, token } = access;
-    const folder = dirname(state.genesisFile);
-    this.threshold = operatorThresholdOf(table);
+    const folder = dirname(access.state.genesisFile);
+    const threshold = operatorThresholdOf(table);
     this.keyFiles = operatorKeyFiles(folder, table);
-    const [operatorKey] = this.keyFiles;
-    if (operatorKey === undefined || this.keyFiles.length < this.threshold)
+    if (this.keyFiles.length < threshold)
       throw usageError(
-        `the operator threshold is ${this.threshold}, but ${folder} contains the keys of ${this.keyFiles.length} of the current operators: put more of their keys there, named operator-NAME.json.`,
+        `the operator threshold is ${threshold}, but ${folder} contains the keys of ${this.keyFiles.length} of the current operators: put more of their keys there, named operator-NAME.json.`,
       );
-    const settings = {
-      genesis: state.genesisFile,
-      operatorKey,
-      memberKey: [],
-      wait: true,
-      timeoutMs: CHANGE_TIMEOUT_MS,
-    };
-    this.requester = new ChangeRequester(memberApi(url, token), settings);
   }
 
   /** Returns the operators of the swarm's current epoch. Rejects with a CliError on failure. */
@@ -64,22 +52,8 @@ export class LocalOperators {
     return new LocalOperators(access, newest.table);
   }
 
-  /** Changes a member, in any protocol. Resolves with the first epoch that has the change, which may not have begun. */
-  changeMember(requested: RequestedChange): Promise<number> {
-    return this.requester.submit({
-      build: () => requested,
-      approve: () => this.approve(requested),
-      awaitRequest: async (sent) => {
-        const { status, effective_epoch: epoch = 0, warning } = await sent;
-        this.warning = warning;
-        if (status === 'effective') return epoch;
-        throw notEffective(requested.kind, status);
-      },
-    });
-  }
-
-  /** Approves a change with one key after another until it is applied. Needs protocol 3. Resolves like `changeMember`. */
-  async approve(change: TableChange): Promise<number> {
+  /** Approves a change with one key after another until it is applied. Rejects with a CliError on failure. */
+  async approve(change: TableChange): Promise<LocalChange> {
     const { state, url: servers, token = '' } = this.access;
     for (const keyFile of this.keyFiles) {
       const client = await connect({
@@ -90,8 +64,9 @@ export class LocalOperators {
       });
       try {
         const outcome = await client.changes.approve(change, { timeoutMs: CHANGE_TIMEOUT_MS });
-        this.warning = outcome.warning;
-        if (outcome.status === 'applied') return (outcome.result as { effective_epoch: number }).effective_epoch;
+        if (outcome.status === 'pending') continue;
+        const { status: _, result, ...applied } = outcome;
+        return { ...applied, ...(result as Pick<LocalChange, 'effective_epoch' | 'first_sequence'>) };
       } catch (thrown) {
         const code = thrown instanceof StateError ? thrown.code : 'NOT_EFFECTIVE';
         throw new CliError(EXIT.no, code, `the "${change.kind}" request failed: ${messageOf(thrown)}.`, {
@@ -101,13 +76,6 @@ export class LocalOperators {
         await client.close();
       }
     }
-    throw notEffective(change.kind, 'pending');
+    throw new CliError(EXIT.no, 'NOT_EFFECTIVE', `the "${change.kind}" request is still pending: try again.`);
   }
 }
-
-const notEffective = (kind: string, status: string): CliError =>
-  new CliError(
-    EXIT.no,
-    'NOT_EFFECTIVE',
-    `the "${kind}" request has the status "${status}", and has not taken effect: try again.`,
-  );

@@ -1,9 +1,10 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { renameFile } from '@concordat/files';
-import { CliError, EXIT, makeKey, readMemberKey, usageError } from '@concordat/tooling';
+import { CliError, EXIT, makeKey, proveMemberKey, readMemberKey, usageError } from '@concordat/tooling';
 import { CLIENT_CHANGES, CLIENT_RECORDS } from '../folder/client-files';
 import { LocalOperators } from './local-operators';
+import { memberApi } from './member-api';
 import { untilItVotes, type ChangedSwarm } from './member-change';
 import { type LocalMemberStatus, statusesOf } from './member-status';
 
@@ -34,20 +35,19 @@ export async function replaceMember(nodeId: string, { swarm, state, token }: Cha
   if (other === undefined)
     throw new CliError(EXIT.no, 'NO_QUORUM', `no other member is ready to decide on a new key for ${nodeId}.`);
   const operators = await LocalOperators.of({ state, url: other.member.url, token });
-  const { requester } = operators;
   const oldFiles = freeFolder(dirname(paths.keyFile));
   // The member follows the log without voting until the other members have approved its new key.
   await own.member.process.restart({}, () => {
     setAside(dirname(paths.keyFile), oldFiles);
     makeKey(paths.keyFile, state.genesis.table.signatureScheme);
   });
-  const proof = await requester.proven(nodeId, readMemberKey(paths.keyFile));
-  const { node_statuses: nodes } = await requester.api.call('get_cluster_status');
+  const proof = proveMemberKey(state.genesis, nodeId, readMemberKey(paths.keyFile));
+  const { node_statuses: nodes } = await memberApi(other.member.url, token).call('get_cluster_status');
   const isMember = nodes.some((node) => node.node_id === nodeId);
-  let epoch = await operators.changeMember({ kind: isMember ? 'rotate' : 'join', ...proof });
-  if (own.isIsolated) epoch = await operators.changeMember({ kind: 'release', node_id: nodeId });
+  let applied = await operators.approve({ kind: isMember ? 'rotate' : 'join', ...proof });
+  if (own.isIsolated) applied = await operators.approve({ kind: 'release', node_id: nodeId });
   await untilItVotes(own.member);
-  return { node_id: nodeId, epoch, old_files: oldFiles };
+  return { node_id: nodeId, epoch: applied.effective_epoch, old_files: oldFiles };
 }
 
 /** Throws a CliError unless the member is out, or is proven Byzantine and the swarm does not need its vote. */
