@@ -113,7 +113,7 @@ it('Ctrl-C during `concordat lock` also stops the calling shell script, and leav
 it('a command inherits the same process state under `lock` and `ticket run` as under flock', async () => {
   const [reference, ...seen] = await sideBySide(['flock', 'lock', 'ticket run'], 'inheritance');
   expect(reference).toEqual(
-    expect.arrayContaining(['substituted', '+', '[\uFFFD][][*]', 'same group', 'file', 'high', 'left for the caller']),
+    expect.arrayContaining(['substituted', '+', '[é][][*]', 'same group', 'file', 'high', 'left for the caller']),
   );
   expect(reference).toContain('3 7 8 9 40 ');
   expect(seen).toEqual([reference, reference]);

@@ -28,7 +28,7 @@ export async function runCli(
   let failure: unknown;
   try {
     const program = createProgram(session, commands ?? (await loadCommandsFor(args)));
-    checkArgumentBytes(args, surroundings.env);
+    checkArgumentBytes(args);
     await program.parseAsync(args, { from: 'user' });
   } catch (thrown) {
     failure = thrown;

@@ -111,7 +111,7 @@ def inheritance():
     caller = """
         export CALLER; CALLER=$(ps -o pgid=,sid= -p $$); script=$1; shift
         exec 3>"$0/three" 40>"$0/forty" 7< <(echo substituted)
-        env -u CALLER -u PWD -u OLDPWD 'odd.name=\ufffd' "$@" bash -c "CALLER='$CALLER'; $script" - '\ufffd' '' '*'
+        env -u CALLER -u PWD -u OLDPWD 'odd.name=\u00e9' "$@" bash -c "CALLER='$CALLER'; $script" - '\u00e9' '' '*'
         cat "$0/three" "$0/forty" -
     """
     with tempfile.TemporaryDirectory() as directory:

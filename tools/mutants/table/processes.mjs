@@ -34,7 +34,7 @@ export const PROCESSES = [
     name: 'invalid-argument-bytes-are-replaced',
     section: '14',
     rule: 'An argument that is not valid UTF-8 is rejected, so that two different keys never become the same key.',
-    patches: [patch('cli/arguments/input-encoding', '?.equals(Buffer.from(argument)) === true', '!== undefined')],
+    patches: [patch('cli/arguments/input-encoding', 'args.entries()', '[]')],
     killers: [test('cli/arguments/input-encoding')],
   },
   {

@@ -99,7 +99,7 @@ export function jsonOf(text: string, what: string): unknown {
   try {
     parseExactly(text);
     // Parse again with JSON.parse, because `parseExactly` keeps any `decided_value` field as raw text.
-    return JSON.parse(text.replace(/^\ufeff/, ''));
+    return JSON.parse(text.trim());
   } catch (thrown) {
     if (!(thrown instanceof CertificateError)) throw thrown;
     throw usageError(`${what}: ${cellText(thrown.message)}.`, { cause: thrown });

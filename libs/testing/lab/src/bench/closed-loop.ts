@@ -1,5 +1,5 @@
+import { createHistogram } from 'node:perf_hooks';
 import { errorMessage } from '@concordat/protocol';
-import { build, type Histogram } from 'hdr-histogram-js';
 
 /** A benchmark client that sends one envelope at a time. */
 export interface LoadClient {
@@ -30,7 +30,6 @@ export interface LoadClock {
 /** The time that a client waits after a failure before it sends its next envelope. */
 const BACKOFF_MS = 20;
 const MICROSECONDS = 1_000;
-const LATENCY_MAX_MS = 120_000;
 
 /**
  * Runs the clients for `durationMs`. Each client sends its next envelope when the previous one is decided. Resolves
@@ -41,11 +40,7 @@ export async function runClosedLoop(
   durationMs: number,
   clock: LoadClock,
 ): Promise<LoadResult> {
-  const histogram = build({
-    lowestDiscernibleValue: 1,
-    highestTrackableValue: LATENCY_MAX_MS * MICROSECONDS,
-    numberOfSignificantValueDigits: 3,
-  });
+  const histogram = createHistogram();
   const failures: Record<string, number> = {};
   const endMs = clock.nowMs() + durationMs;
   let decided = 0;
@@ -56,7 +51,7 @@ export async function runClosedLoop(
         const nowMs = clock.nowMs();
         if (nowMs > endMs) return;
         decided += count;
-        record(histogram, nowMs - startMs);
+        histogram.record(Math.max(1, Math.round((nowMs - startMs) * MICROSECONDS)));
       } catch (thrown) {
         const reason = errorMessage(thrown);
         failures[reason] = (failures[reason] ?? 0) + 1;
@@ -65,9 +60,6 @@ export async function runClosedLoop(
     }
   };
   await Promise.all(clients.map(loop));
-  const at = (percentile: number): number => histogram.getValueAtPercentile(percentile) / MICROSECONDS;
+  const at = (percentile: number): number => histogram.percentile(percentile) / MICROSECONDS;
   return { decided, elapsedMs: durationMs, p50Ms: at(50), p99Ms: at(99), failures };
 }
-
-const record = (histogram: Histogram, latencyMs: number): void =>
-  histogram.recordValue(Math.max(1, Math.round(Math.min(latencyMs, LATENCY_MAX_MS) * MICROSECONDS)));
