@@ -222,6 +222,13 @@ describe('membership changes across epochs', () => {
     await cli('proposal', 'submit', '7', '--cert', certificate, ...genesis);
     const chain = ['--epochs', join(swarm.folder, 'epochs.json')];
     expect(await offline('verify', certificate, ...genesis, ...chain)).toMatchObject({ holds: true, epoch: 7 });
+    expect(await cli('member', 'reputation', '--node-id', 'node-0', '--score', '0', ...genesis)).toMatchObject({
+      status: 'effective',
+      node_id: 'node-0',
+      effective_epoch: 8,
+      new_reputation: 0.7,
+      is_byzantine: false,
+    });
   });
 
   it('`add-node` starts a new voting member, and exits with 0 on SIGTERM', async () => {
@@ -246,7 +253,7 @@ describe('membership changes across epochs', () => {
       });
       expect(ready.node_id).toBe('node-6');
       const health = (await (await fetch(`${ready.url}/api/v1/health`)).json()) as Record<string, unknown>;
-      expect(health).toMatchObject({ node_id: 'node-6', epoch: 8, votes: true, total_nodes: 6 });
+      expect(health).toMatchObject({ node_id: 'node-6', epoch: 9, votes: true, total_nodes: 6 });
     } finally {
       const gone = new Promise((done) => child.once('exit', done));
       child.kill('SIGTERM');

@@ -44,7 +44,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     expect(await as('operator-2', ...set)).toMatchObject(failure(PENDING, 'The same change was already applied'));
     const id = (await pending())[0]?.id ?? '';
     expect(await as('operator-2', 'operator', 'change', 'withdraw', id)).toMatchObject({ body: { withdrawn: true } });
-    expect(await as('operator', 'change', 'withdraw', id)).toMatchObject(failure(1, 'does not undo it'));
+    expect(await as('operator', 'operator', 'change', 'withdraw', id)).toMatchObject(failure(1, 'does not undo it'));
     expect(await pending()).toEqual([]);
   });
 
@@ -114,7 +114,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     const node = ['--node-id', 'node-4'];
     await offline('member', 'prove-key', ...node, '--key', at('new-member.json'), '--out', at('proof.json'));
     writeFileSync(at('lowers-f.json'), readFileSync(at('proof.json'), 'utf8').replace('{', '{"f":0,'));
-    expect(await as('operator', 'join', ...node, '--proof', at('lowers-f.json'))).toMatchObject(
+    expect(await as('operator', 'member', 'join', ...node, '--proof', at('lowers-f.json'))).toMatchObject(
       failure(2, 'f is not known'),
     );
     expect(await byTwo('member', 'join', ...node, '--proof', at('proof.json'))).toMatchObject({
@@ -124,7 +124,7 @@ describe('the CLI when two of three operators must approve each admin change', (
     for (const index of [0, 1, 2, 3])
       codes.push((await run('member', 'leave', ...node, '--member-key', at(`node-${index}/key.json`))).exitCode);
     expect(codes).toEqual([PENDING, PENDING, PENDING, 0]);
-    expect(await as('operator', 'leave', '--node-id', 'node-3')).toMatchObject(failure(1, 'must specify f'));
+    expect(await as('operator', 'member', 'leave', '--node-id', 'node-3')).toMatchObject(failure(1, 'must specify f'));
   });
 
   it('rotates and removes an operator, but rejects a removal that leaves too few operators', async () => {

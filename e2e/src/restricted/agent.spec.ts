@@ -60,11 +60,9 @@ async function approve(kind: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  // In an upgraded swarm, the genesis does not tell a client that it must name itself as the reader.
-  parties = await PartySwarm.start({ protocol: 3, checkpointInterval: 16 });
+  parties = await PartySwarm.start({ checkpointInterval: 16 });
   const { swarm, folder } = parties;
   changes = new Changes(swarm);
-  for (const { name } of swarm.members) await change({ kind: 'upgrade', node_id: name, protocol: 4 });
   operator = await parties.connect();
   agent = await parties.admit('node-1', 'agent');
   approver = await parties.admit('node-2', 'approver');
