@@ -21,8 +21,8 @@ import { ask, end, ReleasedCode, writeExpected } from './record/released-code.mj
 import { recordState } from './record/state.mjs';
 
 // Run `node releases/record.mjs NAME` at the commit of a release. It writes releases/NAME, which contains a data directory
-// with a list of its decisions for each engine. From protocol 4 on, its subdirectory `home` contains a party of another
-// swarm. For a new release, the script also replaces releases/offer.json with the release's documented interface.
+// with a list of its decisions for each engine. The subdirectory `home` contains a party of another swarm. For a new
+// release, the script also replaces releases/offer.json with the release's documented interface.
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const ENGINES = ['pbft', 'hotstuff'];
@@ -45,7 +45,7 @@ const VALUES = [
 function createSwarm(code, folder, engine) {
   const genesis = join(folder, 'genesis.json');
   const keys = ['--nodes', '4', '--keys', folder, '--operator-key-out', join(folder, 'operator.json')];
-  code.run('genesis', '--local', '--swarm', SWARM, '--protocol', engine, ...keys, '--out', genesis);
+  code.run('setup', 'genesis', '--local', '--swarm', SWARM, '--engine', engine, ...keys, '--out', genesis);
   const table = JSON.parse(readFileSync(genesis, 'utf8'));
   writeFileSync(genesis, `${JSON.stringify({ ...table, checkpoint_interval: 4, window_size: 8 }, null, 2)}\n`);
 }
@@ -72,7 +72,7 @@ const propose = (urls) =>
 
 /** Adds a fifth member, which starts a new epoch and creates checkpoints. */
 async function addMember(code, { folder, urls, nats }) {
-  const added = code.start(['add-node', '--data', folder, '--server', urls[0], '--nats', nats]);
+  const added = code.start(['member', 'add-node', '--data', folder, '--server', urls[0], '--nats', nats]);
   await until('five members are healthy', async () => {
     const { total_nodes: members, healthy_nodes: healthy } = await ask(urls[0], '/api/v1/cluster/status');
     return members === 5 && healthy === 5;
@@ -82,7 +82,7 @@ async function addMember(code, { folder, urls, nats }) {
 
 function saveSnapshot(code, { folder, urls }) {
   const swarm = ['--server', urls[0], '--genesis', join(folder, 'genesis.json')];
-  code.run('snapshot', 'save', join(folder, 'saved.snapshot'), ...swarm);
+  code.run('operator', 'snapshot', 'save', join(folder, 'saved.snapshot'), ...swarm);
 }
 
 /** Returns every decision in a member's history, oldest first. */
@@ -96,21 +96,20 @@ async function decisionsAt(url) {
   return decisions.reverse();
 }
 
-async function recordSwarm({ protocol }, code, folder, engine) {
+async function recordSwarm(code, folder, engine) {
   mkdirSync(folder);
   createSwarm(code, folder, engine);
   const swarm = await startSwarm(code, folder, engine);
   try {
     await propose(swarm.urls);
-    if (protocol >= 2) await recordState(code, swarm);
-    if (protocol >= 4) for (const record of [recordClients, recordPasskey, recordProxy]) await record(code, swarm);
-    if (protocol >= 5)
-      for (const record of [recordKeyRecord, recordEndedAccess, recordAppVersions]) await record(code, swarm);
+    await recordState(code, swarm);
+    for (const record of [recordClients, recordPasskey, recordProxy]) await record(code, swarm);
+    for (const record of [recordKeyRecord, recordEndedAccess, recordAppVersions]) await record(code, swarm);
     const fifth = await addMember(code, swarm);
     await propose(swarm.urls);
     writeExpected(join(folder, 'decisions.json'), await decisionsAt(swarm.urls[0]));
-    if (protocol >= 3) saveSnapshot(code, swarm);
-    if (protocol >= 5 && hasGuards(engine)) await recordAuditedTickets(code, folder, 'delivery', ['--swarm', folder]);
+    saveSnapshot(code, swarm);
+    if (hasGuards(engine)) await recordAuditedTickets(code, folder, 'delivery', ['--swarm', folder]);
     await end(fifth);
   } finally {
     await swarm.stop();
@@ -119,11 +118,9 @@ async function recordSwarm({ protocol }, code, folder, engine) {
 
 async function record(release, base, engine) {
   const folder = join(base, engine);
-  await recordSwarm(release, new ReleasedCode(release, base), folder, engine);
-  if (release.protocol >= 4) {
-    mkdirSync(join(folder, 'home'));
-    await recordParty(new ReleasedCode(release, join(folder, 'home')), engine, release.protocol);
-  }
+  await recordSwarm(new ReleasedCode(release, base), folder, engine);
+  mkdirSync(join(folder, 'home'));
+  await recordParty(new ReleasedCode(release, join(folder, 'home')), engine);
   cleanUp(folder, [base, dirname(HERE)]);
 }
 

@@ -42,9 +42,11 @@ export class ArchivedSwarm {
     const code = new ReleasedCode(release, realpathSync(mkdtempSync(join(tmpdir(), 'concordat-release-'))));
     const folder = join(code.home, 'swarm');
     const keys = ['--nodes', '4', '--keys', folder, '--operator-key-out', join(folder, 'operator.json')];
-    const genesis = ['--swarm', 'released', '--protocol', engine, '--out', join(folder, 'genesis.json')];
-    code.run('genesis', '--local', ...genesis, ...keys);
-    code.run('key', join(folder, 'executor-key.json'));
+    // Earlier releases have other names for these commands and this option.
+    const [group, engineOption] = release.protocol >= 6 ? [['setup'], '--engine'] : [[], '--protocol'];
+    const genesis = ['--swarm', 'released', engineOption, engine, '--out', join(folder, 'genesis.json')];
+    code.run(...group, 'genesis', '--local', ...genesis, ...keys);
+    code.run(...group, 'key', join(folder, 'executor-key.json'));
     const founded = new ArchivedSwarm(await Swarm.open(folder), code);
     await founded.run(release);
     return founded;

@@ -20,7 +20,7 @@ const GRANTS = {
 export async function recordClients(code, swarm) {
   const { folder } = swarm;
   for (const [name, limits] of Object.entries(GRANTS))
-    code.run('party', 'grant', name, '--dir', folder, '--out', join(folder, 'clients', name), ...limits);
+    code.run('client', 'grant', name, '--dir', folder, '--out', join(folder, 'clients', name), ...limits);
   code.run('party', 'revoke', 'former', '--dir', folder);
   const keyFiles = ['operator.json', 'clients/planner/key.json', 'clients/payer/key.json'];
   const clients = await Promise.all(keyFiles.map((keyFile) => code.connect(swarm, keyFile)));

@@ -71,33 +71,33 @@ async function shipOrder(code) {
 /**
  * Writes into the home directory of `code`: the directory `alpha` of a swarm's only party, the directories of its
  * clients `agent` and `payer`, and the current context `prod`. The party's audit log has an archive, whose entries
- * `archive.json` lists. From protocol 5 on, they include a finished ticket.
+ * `archive.json` lists. They include a finished ticket.
  *
  * @param {ReleasedCode} code
  * @param {string} engine
- * @param {number} protocol
  */
-export async function recordParty(code, engine, protocol) {
+export async function recordParty(code, engine) {
   const { home } = code;
   const folder = join(home, 'alpha');
   /** @param {string[]} args */
   const party = (...args) => code.run('party', ...args, '--dir', folder);
   const ports = Object.entries(PORTS).flat().map(String);
   party('init', 'alpha', '--host', '127.0.0.1', '--listen', '127.0.0.1', '--guards', 'memory-logger', ...ports);
-  party('found', '--swarm', 'prod', '--protocol', engine, join(folder, 'alpha.party.json'));
+  party('found', '--swarm', 'prod', '--engine', engine, join(folder, 'alpha.party.json'));
   code.run('context', 'add', 'prod', '--from', join(folder, 'context.json'), '--use');
   const settings = join(folder, 'memory-logger/local.env');
-  writeFileSync(settings, `RETENTION_DAYS=${KEEP_DAYS}\n`);
-  if (protocol >= 5) writeFileSync(settings, `AUDIT_RETENTION_DAYS=${KEEP_DAYS}\n`, { flag: 'a' });
+  writeFileSync(settings, `RETENTION_DAYS=${KEEP_DAYS}\nAUDIT_RETENTION_DAYS=${KEEP_DAYS}\n`);
 
   await whileRunning(code, folder, async () => {
-    party('grant', 'agent');
-    party('grant', 'payer', '--role', 'restricted');
+    code.run('client', 'grant', 'agent', '--with-token', '--with-nkey', '--dir', folder);
+    code.run('client', 'grant', 'payer', '--role', 'restricted', '--dir', folder);
     code.run('state', 'put', 'plan', 'ready');
     code.run('ticket', 'policy', 'set', 'pay', '--approver', 'alpha/payer');
     code.run('ticket', 'request', '--kind', 'pay', '--once', 'invoice-1');
-    await until('the log has the ticket', () => code.run('log', 'tail', '--json').includes('"about":"ticket"'));
-    if (protocol >= 5) await shipOrder(code);
+    await until('the log has the ticket', () =>
+      code.run('audit', 'log', 'tail', '--json').includes('"about":"ticket"'),
+    );
+    await shipOrder(code);
   });
 
   await fillFirstLogFile(code, join(folder, 'memory-logger/data'));
@@ -105,11 +105,11 @@ export async function recordParty(code, engine, protocol) {
   writeFileSync(settings, 'LOG_MEBIBYTES_MAX=4\n', { flag: 'a' });
   await whileRunning(code, folder, async () => {
     const archived = await until('the log has an archive', () => {
-      const { entries } = code.json('log', 'tail', '--archive');
+      const { entries } = code.json('audit', 'log', 'tail', '--archive');
       return entries.length > 0 && entries;
     });
     writeExpected(join(home, 'archive.json'), archived);
-    if (protocol >= 5) await recordAuditedTickets(code, home, 'ship', []);
+    await recordAuditedTickets(code, home, 'ship', []);
   });
 
   // A saved context has absolute paths. In a context, `~` is the home directory.

@@ -18,7 +18,7 @@ const ORIGIN = 'https://approve.example.com';
 export async function enrolApprover(code, { folder, urls }, name, seed) {
   const { testing } = await code.load('passkey', [['testing', 'libs/features/shared-state/src/testing/index.ts']]);
   const passkey = new testing.SoftwarePasskey('node-0', ORIGIN, testing.seededSigner(seed));
-  const { link } = code.json('party', 'invite', name, '--dir', folder, '--url', ORIGIN);
+  const { link } = code.json('client', 'invite', name, '--dir', folder, '--url', ORIGIN);
   const request = { invitation: link.split('#invite=')[1], origin: ORIGIN };
   const { options } = await ask(urls[0], '/api/v1/approver/invitation', request);
   const credential = testing.registrationBy(passkey, options.challenge);

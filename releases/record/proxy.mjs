@@ -20,7 +20,7 @@ export async function recordProxy(code, swarm) {
   // The proxy's own policy would need a vote, and would keep the ticket for only 30 days.
   const keyFile = 'approvals/mcp/key.json';
   mkdirSync(join(folder, 'approvals/mcp'), { recursive: true });
-  code.run('key', join(folder, keyFile));
+  code.run('setup', 'key', join(folder, keyFile));
   const clients = await Promise.all(['operator.json', keyFile].map((file) => code.connect(swarm, file)));
   const [operator, proxy] = clients;
   try {

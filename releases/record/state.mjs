@@ -15,8 +15,8 @@ const KEYS = { 'config/model': 'large', 'config/Grüße': '你好 🐝', 'config
  */
 export async function recordState(code, swarm) {
   const { folder } = swarm;
-  const { fileStore, guarded } = code.client;
-  code.run('key', join(folder, 'executor-key.json'));
+  const { fileStore, withTicket } = code.client;
+  code.run('setup', 'key', join(folder, 'executor-key.json'));
   const operator = await code.connect(swarm, 'operator.json');
   const executor = await code.connect(swarm, 'executor-key.json');
   try {
@@ -33,13 +33,13 @@ export async function recordState(code, swarm) {
       keep_ms: KEEP_MS,
     });
     const request = (invoice) =>
-      executor.tickets.ask({ kind: 'pay', key: `invoice-${invoice}`, arguments: { invoice }, costMax: 10 });
+      executor.tickets.request({ kind: 'pay', key: `invoice-${invoice}`, arguments: { invoice }, costMax: 10 });
     const paid = await request(1);
     const rejected = await request(2);
     await operator.tickets.vote(paid, true);
     await operator.tickets.vote(rejected, false, { reason: 'no order' });
     const store = await fileStore(join(folder, 'executor-store'));
-    await guarded(
+    await withTicket(
       executor,
       { kind: 'pay', store, cost: () => 10 },
       ({ invoice }) => `paid ${invoice}`,
