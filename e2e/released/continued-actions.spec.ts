@@ -1,6 +1,7 @@
+import { isServed } from '@concordat/protocol';
 import { ENTRY_POINTS } from '../src/actions/entry-points';
 import { passYear, upgradeSwarm, useOwnSwarm } from '../src/actions/lifetime-steps';
-import { runTable, type Table } from '../src/actions/run-table';
+import { runTable, runTableAcrossMigration, type Table } from '../src/actions/run-table';
 import {
   crashed,
   finished,
@@ -70,6 +71,9 @@ const upgradesFrom = ({ version }: Release): Table => ({
     call('unsure', { disk: 'empty', token: 'renewed', session: 'next', cost: 20 }),
     tickets('unsure'),
   ],
+});
+
+const ON_OWN_SWARM: Table = {
   'waiting, rejected, finished and unsure actions continue in the newest protocol, also a year later': [
     useOwnSwarm,
     finishedAndUnsure,
@@ -87,21 +91,26 @@ const upgradesFrom = ({ version }: Release): Table => ({
     call('stored or done'),
     call('unsure', { value: 'off' }),
   ],
-  'a retry does not run while the release is running the effect': [
-    use({ losesResponse: true }),
-    granted,
-    beginEffect,
-    addUpgradedReplica,
-    call(RUNNING),
-    bankResponds,
-    ends('ran'),
-    call(STORED),
-    tickets('done'),
-  ],
-});
+};
+
+const retryWhileRunning = [use({ losesResponse: true }), granted, beginEffect, addUpgradedReplica, call(RUNNING)];
 
 // Earlier releases have no wrapper, adapters or proxy.
-describe.each(RELEASES.filter(({ protocol }) => protocol >= 3))(
-  'after a caller is upgraded from release $version, on a swarm of that release',
-  (release) => runTable(upgradesFrom(release), ENTRY_POINTS, () => rootOf(release)),
-);
+describe.each(RELEASES.filter(({ protocol }) => protocol >= 3))('after an upgrade from release $version', (release) => {
+  const title = 'a retry does not run while the release is running the effect';
+  const root = (): string => rootOf(release);
+
+  if (isServed(release.protocol))
+    describe('of only the caller', () => {
+      const steps = [...retryWhileRunning, bankResponds, ends('ran'), call(STORED), tickets('done')];
+      runTable({ ...upgradesFrom(release), [title]: steps }, ENTRY_POINTS, root);
+    });
+  else
+    describe('of the caller and the swarm, which migrates', () => {
+      // The release's caller cannot report its outcome to the migrated swarm.
+      const steps = [...retryWhileRunning, tickets('started')];
+      runTableAcrossMigration({ ...upgradesFrom(release), [title]: steps }, ENTRY_POINTS, root);
+    });
+
+  describe('of the caller, the swarm and its protocol', () => runTable(ON_OWN_SWARM, ENTRY_POINTS, root));
+});

@@ -7,20 +7,23 @@ import { expectAllThere } from '../src/testing/load';
 import { ready } from '../src/testing/readiness';
 import { Swarm, type MemberProcess } from '../src/testing/swarm';
 import { decidedAt, settledSequence, wholeSwarm } from '../src/testing/swarm-checks';
+import { UPGRADE_TIMEOUTS } from '../src/testing/timeouts';
 import { clientOf, programOf, type Release } from './builds';
-import { recordUpgrade, UPGRADE_TIMEOUTS } from './upgrades';
+import { ClientLoad } from './client-load';
+import { recordUpgrade } from './upgrades';
 
 /** Defines the tests of a rolling upgrade from a release. Each test continues where the previous one ended. */
 export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs = 0): void {
   const { protocol } = release;
   let swarm: Swarm;
   let load: DirectLoad | undefined;
+  let clientLoads: readonly ClientLoad[] = [];
   beforeAll(async () => {
     const program = programOf(release, 'consensus-node');
     swarm = await Swarm.start({ engine, program, protocol, environment: UPGRADE_TIMEOUTS });
   });
   afterAll(async () => {
-    await load?.stop();
+    await Promise.all([load, ...clientLoads].map(async (each) => each?.stop()));
     await swarm.stop();
   });
 
@@ -29,6 +32,27 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
     await ready(member);
     // The next member may stop only after the others have noticed that this one is back.
     for (const witness of swarm.members) await wholeSwarm(witness);
+  };
+
+  /** Upgrades members one at a time, while callers over HTTP and the clients of both versions make calls. */
+  const upgradeUnderLoad = async (members: readonly MemberProcess[]): Promise<void> => {
+    const direct = (load = new DirectLoad(swarm.members, 1, pauseMs));
+    clientLoads = await Promise.all(
+      [clientOf(release).connect, connect].map((each) => ClientLoad.start(each, swarm, pauseMs)),
+    );
+    const loads = [direct, ...clientLoads];
+    for (const member of members) {
+      await Promise.all(loads.map((each) => each.more()));
+      await member.end('SIGTERM');
+      member.install();
+      await restart(member);
+      direct.forgetResetsOf(member);
+    }
+    await Promise.all(loads.map((each) => each.more()));
+    await Promise.all(loads.map((each) => each.stop()));
+    expect(clientLoads.map(({ failures }) => failures)).toEqual([[], []]);
+    expect(direct.unanswered).toEqual([]);
+    for (const member of swarm.members) await expectAllThere(member, direct.acknowledged);
   };
 
   /** Tests a stored key and a contended lock, using two clients that `connectTo` creates. */
@@ -75,21 +99,7 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
     });
   });
 
-  it('loses no request while two of four members are upgraded', async () => {
-    load = new DirectLoad(swarm.members, 1, pauseMs);
-    for (const index of [0, 1]) {
-      await load.more();
-      const member = swarm.member(index);
-      await member.end('SIGTERM');
-      member.install();
-      await restart(member);
-      load.forgetResetsOf(member);
-    }
-    await load.more();
-    await load.stop();
-    expect(load.unanswered).toEqual([]);
-    for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
-  });
+  it('fails no call while two of four members are upgraded', () => upgradeUnderLoad(swarm.members.slice(0, 2)));
 
   it('serves keys and locks to clients of both versions', async () => {
     const released = clientOf(release);
@@ -117,20 +127,24 @@ export function testRollingUpgrade(release: Release, engine: EngineName, pauseMs
     }
   });
 
-  it('loses no request while the other two members are upgraded, and then uses the newest protocol', async () => {
+  it('fails no call while the other two members are upgraded', () => upgradeUnderLoad(swarm.members.slice(2)));
+
+  it("keeps its protocol and serves the release's client until `member upgrade`", async () => {
+    const { node_statuses: statuses } = await wholeSwarm(swarm.member(0));
+    expect(statuses).toMatchObject(swarm.members.map(() => ({ protocol })));
+    await useSharedState(clientOf(release).connect, 'released-at-upgraded');
+  });
+
+  it("fails no call of this version's client while it switches to the newest protocol", async () => {
     load = new DirectLoad(swarm.members, 1, pauseMs);
-    for (const member of [swarm.member(2), swarm.member(3)]) {
-      await load.more();
-      await member.end('SIGTERM');
-      member.install();
-      await restart(member);
-      load.forgetResetsOf(member);
-    }
+    const clientLoad = await ClientLoad.start(connect, swarm, pauseMs);
+    clientLoads = [clientLoad];
     for (const member of protocol < PROTOCOL_VERSION ? swarm.members : []) {
       await recordUpgrade(swarm, member);
     }
-    await load.more();
-    await load.stop();
+    await Promise.all([load.more(), clientLoad.more()]);
+    await Promise.all([load.stop(), clientLoad.stop()]);
+    expect(clientLoad.failures).toEqual([]);
     expect(load.unanswered).toEqual([]);
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
     const agent = await connect({ servers: swarm.member(0).url, genesis: genesisToJson(swarm.genesis) });

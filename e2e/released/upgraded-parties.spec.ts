@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ConnectOptions, type SwarmClient } from '@concordat/client';
-import { PROTOCOL_VERSION } from '@concordat/protocol';
+import { OLDEST_SERVED_PROTOCOL, PROTOCOL_VERSION } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { EmptyFolder, ROOT } from '../installed/empty-folder';
 import { Party } from '../installed/party';
@@ -90,14 +90,15 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
       EmptyFolder.removeAll();
     });
 
-    it('keeps its keys and tokens while one party after another installs this version, and switches the protocol', async () => {
+    it('keeps its keys and tokens when it migrates, and then switches to the newest protocol', async () => {
       for (const party of parties) {
         await party.stop();
         install(party, ROOT);
         await party.run('concordat party renew');
         party.start('concordat run');
-        await serving(party);
       }
+      await recordedProtocols(Array<number>(4).fill(OLDEST_SERVED_PROTOCOL));
+      await Promise.all(parties.map(serving));
       for (const party of parties) {
         for (const other of others(party)) party.receive(other);
         const files = others(party).map(({ name }) => `${name}.party.json`);

@@ -73,7 +73,7 @@ describe.each(recordingsWith('home'))('the party directory of release $release w
 
   it("accepts a client's context, token and nkey until the party revokes the client", async () => {
     const withKey = 'state put done yes --context agent/';
-    const withNkey = 'req bft.prod.api.cluster.status --context agent/';
+    const withNkey = 'lab req bft.prod.api.cluster.status --context agent/';
     await concordat(withKey);
     expect(await readWithToken()).toMatchObject({ entry: { value: 'yes' } });
     expect(await outputOf(withNkey)).toContain('"alpha"');
@@ -92,12 +92,12 @@ describe.each(recordingsWith('home'))('the party directory of release $release w
   it('lists, proves and verifies the archived entries of the audit log', async () => {
     const archived = JSON.parse(home.read('archive.json')) as LogEntry[];
     const ticket = archived.find(({ event }) => ticketNoteIn(event)?.about === 'ticket')!;
-    expect(await until('the logger responds', () => concordat('log tail --archive'))).toMatchObject({
+    expect(await until('the logger responds', () => concordat('audit log tail --archive'))).toMatchObject({
       entries: archived,
     });
-    expect(await concordat(`log prove ${ticket.index}`)).toMatchObject({ entry: ticket });
-    await concordat('log export log.json');
-    expect(await concordat('log verify log.json')).toMatchObject({ holds: true, archived: archived.length });
+    expect(await concordat(`audit log prove ${ticket.index}`)).toMatchObject({ entry: ticket });
+    await concordat('audit log export log.json');
+    expect(await concordat('audit log verify log.json')).toMatchObject({ holds: true, archived: archived.length });
   });
 
   if (existsSync(join(folderOf(recording), 'home/tickets.jsonl')))

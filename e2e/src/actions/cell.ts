@@ -19,7 +19,7 @@ export type Outcome = 'ran' | 'stored' | 'done' | 'stored or done' | Refusal;
 /** What all scenarios of a suite share. */
 export interface Shared {
   readonly folder: string;
-  readonly swarm: ScenarioSwarm;
+  swarm: ScenarioSwarm;
   /** The version with which each scenario begins. */
   readonly first: Installation;
   readonly current: Installation;

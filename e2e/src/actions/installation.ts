@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../testing/swarm';
 import { Program } from './drivers/program';
@@ -50,6 +50,12 @@ export class Installation {
 
   concordat(args: readonly string[], env: NodeJS.ProcessEnv): Program {
     return new Program([process.execPath, this.cli, ...args], this.folder, { ...this.env, ...env });
+  }
+
+  /** Returns the command's option for a timeout, which had another name before 0.5.0. */
+  timeoutOption(timeoutMs: number): readonly string[] {
+    const { version } = JSON.parse(readFileSync(join(this.root, 'package.json'), 'utf8')) as { version: string };
+    return /^0\.[34]\./.test(version) ? ['--timeout-ms', String(timeoutMs)] : ['--timeout', `${timeoutMs}ms`];
   }
 
   /** Runs a line in a shell in which `concordat` is this version. */

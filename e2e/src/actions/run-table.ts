@@ -7,7 +7,7 @@ import { Cell, type Shared } from './cell';
 import type { EntryPoint } from './entry-points';
 import { Installation } from './installation';
 import { ScenarioSwarm } from './scenario-swarm';
-import type { Step } from './steps';
+import { addUpgradedReplica, type Step, upgrade } from './steps';
 
 /** The steps of each scenario, by its title. */
 export type Table = Readonly<Record<string, readonly Step[]>>;
@@ -22,10 +22,18 @@ async function setUp(entryPoints: readonly EntryPoint[], releaseRoot: string | u
   return { folder, first, current, swarm: await ScenarioSwarm.start(folder, first.cli) };
 }
 
-async function runSteps(cell: Cell, steps: readonly Step[]): Promise<void> {
-  await cell.bank.open();
-  await cell.setPolicy();
-  for (const [at, step] of steps.entries()) {
+async function tearDown(shared: Shared): Promise<void> {
+  for (const part of [shared.first, shared.current, shared.swarm]) await part.stop();
+  rmSync(shared.folder, { recursive: true, force: true });
+}
+
+/** Runs the steps from the index `first` up to, but without, the index `end`. */
+async function runSteps(cell: Cell, steps: readonly Step[], first = 0, end = steps.length): Promise<void> {
+  if (first === 0) {
+    await cell.bank.open();
+    await cell.setPolicy();
+  }
+  for (const [at, step] of [...steps.entries()].slice(first, end)) {
     try {
       await step(cell);
     } catch (cause) {
@@ -34,7 +42,7 @@ async function runSteps(cell: Cell, steps: readonly Step[]): Promise<void> {
       throw new Error(lines.join('\n'), { cause });
     }
   }
-  await cell.driver.release();
+  if (end === steps.length) await cell.driver.release();
 }
 
 /**
@@ -50,10 +58,7 @@ export function runTable(table: Table, entryPoints: readonly EntryPoint[], build
   beforeAll(async () => {
     shared = await setUp(entryPoints, buildRelease?.());
   });
-  afterAll(async () => {
-    for (const part of [shared.first, shared.current, shared.swarm]) await part.stop();
-    rmSync(shared.folder, { recursive: true, force: true });
-  });
+  afterAll(() => tearDown(shared));
 
   for (const [title, steps] of Object.entries(table))
     it.concurrent.each(entryPoints)(`$name: ${title}`, async (entryPoint) => {
@@ -63,4 +68,42 @@ export function runTable(table: Table, entryPoints: readonly EntryPoint[], build
       await runSteps(cell, steps).finally(() => cell.close());
       freePolicies.push(policy);
     });
+}
+
+/**
+ * Like `runTable`, for a release whose protocol is no longer served. Each scenario has its own swarm, which is migrated
+ * when all entry points have reached the step that upgrades their caller.
+ */
+export function runTableAcrossMigration(
+  table: Table,
+  entryPoints: readonly EntryPoint[],
+  buildRelease: () => string,
+): void {
+  describe.each(Object.entries(table))('%s', (_, steps) => {
+    const upgradeAt = steps.findIndex((step) => step === upgrade || step === addUpgradedReplica);
+    const begun = new Map<EntryPoint, { readonly cell: Cell; readonly firstSteps: Promise<void> }>();
+    let shared: Shared;
+
+    beforeAll(async () => {
+      shared = await setUp(entryPoints, buildRelease());
+      for (const [index, entryPoint] of entryPoints.entries()) {
+        const cell = new Cell(shared, entryPoint, `pay_${index}`, `pay_${index}`);
+        begun.set(entryPoint, { cell, firstSteps: runSteps(cell, steps, 0, upgradeAt) });
+      }
+      // The test of an entry point reports the failure of its first steps.
+      await Promise.allSettled([...begun.values()].map(({ firstSteps }) => firstSteps));
+      shared.swarm = await shared.swarm.restart();
+      for (const { cell } of begun.values()) cell.swarm = shared.swarm;
+    });
+    afterAll(async () => {
+      for (const { cell } of begun.values()) await cell.close();
+      await tearDown(shared);
+    });
+
+    it.concurrent.each(entryPoints)('$name', async (entryPoint) => {
+      const { cell, firstSteps } = begun.get(entryPoint)!;
+      await firstSteps;
+      await runSteps(cell, steps, upgradeAt);
+    });
+  });
 }

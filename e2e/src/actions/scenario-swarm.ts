@@ -1,14 +1,22 @@
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { connect, type SwarmClient } from '@concordat/client';
 import { ensureKeyFile } from '@concordat/crypto';
 import { CLI, concordat } from '../testing/command-line';
-import { LocalUp } from '../testing/local-up';
+import { LocalUp, type UpReady } from '../testing/local-up';
+import { untilServed } from '../testing/recordings';
 import { GENEROUS_TIMEOUTS } from '../testing/timeouts';
 import type { SwarmAccess } from './drivers/driver';
 import { withClockIn } from './installation';
 
 export type Role = 'operator' | 'executor' | 'alice' | 'bob';
+
+/** Returns the client of a command's version, because this version's client cannot call members of older releases. */
+function clientBeside(cli: string): { readonly connect: typeof connect } {
+  if (cli === CLI) return { connect };
+  return createRequire(__filename)(join(dirname(cli), '../../client/index.cjs')) as { connect: typeof connect };
+}
 
 /** A swarm that `concordat up` runs, with a client for each role. */
 export class ScenarioSwarm {
@@ -37,6 +45,7 @@ export class ScenarioSwarm {
     const folder = join(project, '.concordat/local');
     const env = { ...process.env, ...GENEROUS_TIMEOUTS, ...variables, NODE_ID: 'launcher' };
     const up = await LocalUp.launch({ command: process.execPath, args: [cli], env }, folder, ['--no-guards', ...args]);
+    if (cli === CLI) await untilServed((up.ready as UpReady).nodes.map(({ url }) => url));
     const server = up.urlOf('node-0');
     // Beside the operator's key, the genesis would make commands treat the swarm as local.
     const genesisFile = join(project, 'public/genesis.json');
@@ -45,7 +54,7 @@ export class ScenarioSwarm {
     const clientOf = (role: Role): Promise<SwarmClient> => {
       const keyFile = join(role === 'operator' ? folder : parent, `${role}.json`);
       ensureKeyFile(keyFile, 'ed25519');
-      return connect({ servers: server, genesis, keyFile });
+      return clientBeside(cli).connect({ servers: server, genesis, keyFile });
     };
     const clients = {
       operator: await clientOf('operator'),
@@ -69,11 +78,16 @@ export class ScenarioSwarm {
     return successor;
   }
 
-  /** Restarts this swarm with the current version, and upgrades it to the current protocol. */
-  async upgrade(): Promise<ScenarioSwarm> {
+  /** Restarts this swarm with the current version, which migrates it if its protocol is no longer served. */
+  async restart(variables: NodeJS.ProcessEnv = {}): Promise<ScenarioSwarm> {
     await this.closeClients();
     await this.up.end();
-    const upgraded = await ScenarioSwarm.launch(this.project, CLI, [], withClockIn(this.project));
+    return ScenarioSwarm.launch(this.project, CLI, [], variables);
+  }
+
+  /** Restarts this swarm of one member with the current version, and upgrades it to the current protocol. */
+  async upgrade(): Promise<ScenarioSwarm> {
+    const upgraded = await this.restart(withClockIn(this.project));
     expect(await concordat('member', 'upgrade', '--swarm', this.access.folder)).toMatchObject({ exitCode: 0 });
     return upgraded;
   }

@@ -14,3 +14,13 @@ export const GENEROUS_TIMEOUTS = {
   DRAIN_TIMEOUT_MS: '20000',
   DETECT_PATIENCE_MS: PHASE_TIMEOUT_MS,
 };
+
+/**
+ * The suites of upgrades stop the leader, so the members must replace it well within a request's timeout. An unplanned
+ * view change fails no test. The drain keeps its generous timeout, so that a stopping member drops no request.
+ */
+export const UPGRADE_TIMEOUTS = {
+  PHASE_TIMEOUT_MS: '2000',
+  VIEW_CHANGE_TIMEOUT_MS: '4000',
+  VIEW_CHANGE_TIMEOUT_MAX_MS: '8000',
+};

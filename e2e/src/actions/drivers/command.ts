@@ -28,7 +28,7 @@ export abstract class CommandDriver<Server = never> implements Driver {
     const { folder, server, genesisFile, keyFile, context } = call.swarm;
     const remote = context === undefined ? ['--server', server, '--genesis', genesisFile] : ['--context', context];
     const swarm = call.isLocal ? ['--swarm', folder] : remote;
-    const times = ['--wait', `${call.waits ? WAIT_MS : 0}ms`, '--timeout', `${REQUEST_TIMEOUT_MS}ms`];
+    const times = ['--wait', `${call.waits ? WAIT_MS : 0}ms`, ...installation.timeoutOption(REQUEST_TIMEOUT_MS)];
     const args = [...words, ...swarm, '--key', keyFile, ...times, '--json', ...last];
     const program = installation.concordat(args, { XDG_STATE_HOME: call.store, TOKEN: call.token });
     this.programs.push(program);
