@@ -228,7 +228,7 @@ const TIME_STAMPS = [
   'apps/cli/src/commands/{changes/offline,state/client}.ts',
   'apps/cli/src/clients/key-replacement.ts',
   'libs/sdk/client/src/changes/approvals.ts',
-  'libs/sdk/tooling/src/{change-requester,retry-after}.ts',
+  'libs/sdk/tooling/src/{quorum-request,retry-after}.ts',
   'libs/sdk/agent-tools/src/proxy/{directory-store,host}.ts',
   'apps/cli/src/ticket/webhook-headers.ts',
   'libs/sdk/client/src/{approvals/vote-links,tickets/key-lookup}.ts',

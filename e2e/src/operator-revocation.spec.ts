@@ -74,7 +74,7 @@ describe("a party withdraws a client's token and nkey by itself", () => {
     );
   });
 
-  it('when the client gets an expiry without `party update`', async () => {
+  it('when the client gets an expiry without `client update`', async () => {
     const member = await connect({ context: alpha.file('context.json'), keyFile: alpha.file('member/key.json') });
     await expectWithdrawal('expiring', async () => {
       const { party, name, key, role } = (await member.clients.get('alpha/expiring'))!;
