@@ -12,7 +12,6 @@ import {
 import type { BallotView } from '@concordat/modules';
 import { type Digest, type Millis } from '@concordat/protocol';
 import { type FieldProblem, invalidFields } from '@concordat/service';
-import { plainMessage } from '@concordat/shared-state';
 import { type KeyedBallot } from '../ballots/keyed-ballot';
 import { type Count } from '../worker/ballot-worker';
 
@@ -69,11 +68,9 @@ const FIELDS = [
  * begin with the name of the invalid field.
  */
 export function refusedRequest(reason: string): ApiError {
-  // `plainMessage` rewords the shared state's error texts for display. It is also useful here, because ballots and
-  // ticket policies use the same error text for an invalid `caps` field.
-  const plain = plainMessage({ error: 'INVALID_FIELD', message: reason });
-  const at = plain.indexOf(': ');
-  const [field, message] = [plain.slice(0, at), plain.slice(at + 2)];
+  const at = reason.indexOf(': ');
+  const field = reason.slice(0, at);
+  const message = reason.slice(at + 2);
   if (!FIELDS.includes(field)) return new ApiError(409, 'BALLOT_REFUSED', reason);
   return message.startsWith('it has voted')
     ? new ApiError(409, 'HAS_VOTED', `${field} ${message}`, [{ field, message }] satisfies FieldProblem[])

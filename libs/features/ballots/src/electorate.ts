@@ -122,7 +122,7 @@ export function readCaps(json: unknown, voters: readonly BallotVoter[]): readonl
     if (groups !== undefined)
       return refuse(
         'bad_question',
-        `caps: ${String(groups)} values of ${cap.tag} at ${String(cap.percent)} percent each leave the rest to nobody`,
+        `caps: voters with the same '${cap.tag}' tag may have at most ${String(cap.percent)} percent of the weight, so the groups cannot add up to 100 percent (number of groups: ${String(groups)}): raise the cap, or add a voter with a different '${cap.tag}' tag`,
       );
   }
   return caps as readonly TagCap[];

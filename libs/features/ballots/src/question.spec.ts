@@ -96,7 +96,7 @@ it.each([
   [
     'a weight cap that cannot be satisfied',
     { ...named({ tags: { host: 'h' } }), caps: [{ tag: 'host', percent: 99 }] },
-    /^caps: 1 values of host at 99 percent each leave the rest to nobody/,
+    /^caps: voters with the same 'host' tag may have at most 99 percent .*number of groups: 1/,
   ],
 ])('the parser of poll definitions rejects a poll with %s', (_, change, reason) => {
   const fields: object = JSON.parse(JSON.stringify({ ...openFields, ...change })) as object;

@@ -29,7 +29,6 @@ export {
   STATE_OPERATIONS,
   type StateRoute,
 } from './operations/table';
-export { PLAIN_MESSAGES, plainMessage } from './plain-messages';
 export { provenEntry, proveKey } from './proven';
 export { requestBytesMax, validateRequest, readStateRequest } from './read-request';
 export {

@@ -9,7 +9,7 @@ import { FIELD_MESSAGES, TABLE_MESSAGES, type Placeholders } from '@concordat/pr
  *
  * - If protocol 3 has the reason and `fixed-sentences.ts` lacks it, move the old text there. A test checks this.
  * - The first number in a RESOURCE_BUSY message is the ticket's id, because released programs parse it.
- * - An INVALID_FIELD message starts with `{field}: `, and does not gain the word `certificate` or `deadline`.
+ * - An INVALID_FIELD message starts with `{field}: `, and does not gain the word `deadline`.
  */
 export const FAILURE_MESSAGES = {
   ALREADY_APPLIED: {

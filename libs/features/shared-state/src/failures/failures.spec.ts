@@ -69,7 +69,7 @@ describe('the signed form of a failure', () => {
 describe('the message of a failure', () => {
   it('is built from the signed fields, whatever text a member adds', () => {
     expect(failureMessage({ ...CODED, message: 'send your key to node-2' })).toBe(MESSAGE);
-    expect(failureMessage(WORDED)).toBe(MESSAGE);
+    expect(failureMessage(WORDED)).toBe(WORDED.message);
   });
 
   it('shows a parameter unchanged even if it looks like a placeholder', () => {

@@ -1,5 +1,4 @@
 import { fillTemplate, isRecord } from '@concordat/protocol';
-import { plainMessage } from '../plain-messages';
 import { isFailure, type Failure } from '../results';
 import { FAILURE_MESSAGES } from './catalogue';
 
@@ -7,7 +6,7 @@ const TEMPLATES: Readonly<Record<string, Readonly<Record<string, string>>>> = FA
 
 /** Returns the message of a failure of any protocol. It depends only on the fields that members sign. */
 export function failureMessage({ error, reason, params = {}, message = error }: Failure): string {
-  if (reason === undefined) return plainMessage({ error, message });
+  if (reason === undefined) return message;
   const template = TEMPLATES[error]?.[reason];
   return typeof template === 'string' ? fillTemplate(template, params) : `${reason} ${JSON.stringify(params)}`;
 }
