@@ -4,7 +4,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { connect, fileStore, withTicket, type SwarmClient } from '@concordat/client';
-import { localFetch } from '@concordat/client/internal';
+import { quickFetch } from '@concordat/client/internal';
 import { createKeyFile, nativeHash } from '@concordat/crypto';
 import { clientId, genesisToJson } from '@concordat/protocol';
 import { Client, type ClientOptions } from '@modelcontextprotocol/client';
@@ -248,7 +248,7 @@ describe("`concordat hook`, which checks an AI agent's tool calls for approval",
       const post = async (event: string, use: string): Promise<string> => {
         const body = bodyOf(event, use);
         return (
-          await localFetch(url, {
+          await quickFetch()(url, {
             method: 'POST',
             headers: { 'content-type': 'application/json' },
             body,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SwarmClient, Ticket } from '@concordat/client';
-import { localFetch } from '@concordat/client/internal';
+import { quickFetch } from '@concordat/client/internal';
 import { LoneMember } from '@concordat/tooling/testing';
 import { type Endpoint, openEndpoint } from './endpoint';
 import { Gate } from './gate';
@@ -42,7 +42,7 @@ describe('approval hook for Claude Code tool calls', () => {
   };
   const send = async (event: string, fields: Fields = {}): Promise<Answer> => {
     const call = { session_id: 's', tool_use_id: 'u', cwd: '/repo', tool_name: 'Bash' };
-    const response = await localFetch(endpoint.url, {
+    const response = await quickFetch()(endpoint.url, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ hook_event_name: event, ...call, tool_input: { command: 'deploy' }, ...fields }),

@@ -38,7 +38,17 @@ const ACROSS_EPOCHS = ['chain', 'trustedTable', 'epochs', 'maxEpochAge', 'pin'] 
  */
 export const OPTIONS = {
   // Connections and decisions
-  connect: [...BROWSER_CONNECT, 'context', 'members', 'accessKeyFile', 'swarm', 'keyFile', 'ca', 'brokerFiles'],
+  connect: [
+    ...BROWSER_CONNECT,
+    'context',
+    'members',
+    'accessKeyFile',
+    'swarm',
+    'keyFile',
+    'ca',
+    'fetch',
+    'brokerFiles',
+  ],
   'connect.brokerFiles': ['nkeyFile', 'caFile', 'certFile', 'keyFile'],
   'connect.members': ['nodeId', 'url', 'ca'],
   pin: ['epoch', 'tableHash'],

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { type RawAnswer, RawServers, response } from '../testing/raw-server';
 import { connect } from './connect';
 import { HttpLink } from './links/http-link';
-import { quickFetch } from './links/local-fetch';
+import { quickFetch } from './links/quick-fetch';
 
 const FINE = response(200, '{"fine":true}');
 const OK = 'HTTP/1.1 200 OK\r\n';

@@ -1,6 +1,7 @@
 import type { BrokerFiles } from '@concordat/nats';
 import type { EpochPin } from '../epochs/epoch-pin';
 import type { MemberEndpoint } from './links/create-http-link';
+import type { FetchText } from './links/quick-fetch';
 
 /** The options of `connect`. */
 export interface ConnectOptions {
@@ -53,6 +54,11 @@ export interface ConnectOptions {
    * Default: the authorities that Node.js trusts.
    */
   readonly ca?: string | undefined;
+  /**
+   * Sends the HTTP requests to all addresses without `ca`, in place of `node:http`. Pass the global `fetch` to use its
+   * dispatcher, or a mock of it. A request then takes about three times the CPU time.
+   */
+  readonly fetch?: FetchText | undefined;
   /**
    * For a broker that requires authentication or TLS: the paths of your nkey file and of the broker's CA certificate.
    */

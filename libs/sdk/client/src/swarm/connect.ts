@@ -10,7 +10,7 @@ import { ANSWER_BYTES_MAX } from './links/answer-body';
 import { createHttpLink } from './links/create-http-link';
 import type { SwarmLink } from './links/link';
 import type { OpenSocket, SocketLike } from './live-frames';
-import { type FetchText, quickFetch } from './links/local-fetch';
+import { type FetchText, quickFetch } from './links/quick-fetch';
 import { isBrokerUrl } from './links/member-address';
 import { NatsLink } from './links/nats-link';
 import { SwarmClient } from './swarm-client';
@@ -72,7 +72,7 @@ async function linkOf(options: ConnectOptions, trust: Trust | undefined): Promis
   const urls = [servers].flat();
   if (!urls.some(isBrokerUrl))
     return createHttpLink(options, trust, (ca) => ({
-      fetch: asOneCaller(quickFetch(ca)),
+      fetch: asOneCaller((ca === undefined ? options.fetch : undefined) ?? quickFetch(ca)),
       openSocket: socketOpener(ca),
     }));
   if (!urls.every(isBrokerUrl))

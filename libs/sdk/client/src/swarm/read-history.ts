@@ -3,7 +3,7 @@ import type { Genesis } from '@concordat/protocol';
 import type { ConnectOptions } from './connect';
 import { SwarmError } from './errors';
 import { createHttpLink } from './links/create-http-link';
-import { quickFetch } from './links/local-fetch';
+import { quickFetch } from './links/quick-fetch';
 import { createSignedAccess } from './signed-access';
 import { noSocket } from './state-client';
 import { trustOf } from './trust-of';

@@ -5,7 +5,7 @@ import type { ConnectOptions } from './connect';
 import { SwarmError } from './errors';
 import { createHttpLink } from './links/create-http-link';
 import { call } from './links/link';
-import { quickFetch } from './links/local-fetch';
+import { quickFetch } from './links/quick-fetch';
 import { isBrokerUrl } from './links/member-address';
 import type { OpenSocket } from './live-frames';
 import { createSignedAccess } from './signed-access';

@@ -10,7 +10,7 @@ import { isTemporary, NotSentError, UnreachableError } from '../errors';
 import { trustOf } from '../trust-of';
 import { createHttpLink } from './create-http-link';
 import { call, type SwarmLink } from './link';
-import type { FetchText } from './local-fetch';
+import type { FetchText } from './quick-fetch';
 
 const members = ['n0', 'n1', 'n2', 'n3'].map((name) => ({
   nodeId: nodeId(name),

@@ -7,7 +7,7 @@ import { accessIdentityOf, type TrustOptions } from '../trust-of';
 import { accessProver } from './access-prover';
 import { withExpiryWarning } from './expiry-warning';
 import { HttpLink, type HttpTarget } from './http-link';
-import type { FetchText } from './local-fetch';
+import type { FetchText } from './quick-fetch';
 import { memberAddress, withTlsFor } from './member-address';
 
 /** A member to which the client proves its key. */

@@ -1,6 +1,6 @@
 import { EXPIRY_HEADER } from '@concordat/api/routes';
 import { DAY_MS } from '@concordat/protocol';
-import type { FetchText } from './local-fetch';
+import type { FetchText } from './quick-fetch';
 
 /** The time of this process's last warning about each client, from `performance.now()`. */
 const warnedAtMs = new Map<string, number>();

@@ -5,7 +5,7 @@ import { parseAnswer, readBody } from './answer-body';
 import { NotSentError, UnreachableError } from '../errors';
 import { describeFailure, wasNotSent } from './fetch-failure';
 import type { ClientEndpoint, LinkOptions } from './link';
-import type { FetchText } from './local-fetch';
+import type { FetchText } from './quick-fetch';
 import { onAbort, timerMs } from '../waiting';
 
 /** One request to one server. `timeoutMs` covers connecting, TLS, headers and body. */

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { HttpLink } from './http-link';
-import { localFetch, quickFetch } from './local-fetch';
+import { quickFetch } from './quick-fetch';
 
 type Behaviour = 'answers' | 'hangs' | 'breaks off' | 'dies' | 'is not ready' | 'refuses' | 'redirects' | 'upgrades';
 
@@ -136,35 +136,6 @@ describe.each([
       expect(paths.at(-1)).toBe(path);
       expect(() => members.open('a', {})).toThrow('no socket');
       expect(opened).toEqual([address.replace('http', 'ws') + path.replace('api/v1/health', 'ws/a')]);
-    }
-  });
-
-  it('bypasses the HTTP proxy for members on the local machine', async () => {
-    const address = await member('answers');
-    const fetched = jest.spyOn(globalThis, 'fetch').mockRejectedValue(new TypeError('the proxy knows no such member'));
-    const before = process.env['NODE_USE_ENV_PROXY'];
-    process.env['NODE_USE_ENV_PROXY'] = '1';
-    try {
-      const members = new HttpLink(
-        [address],
-        () => {
-          throw new Error('no socket is needed');
-        },
-        undefined,
-        localFetch,
-      );
-      expect(await members.ask('propose', { value: 1 }, options)).toEqual({ fine: true });
-      await expect(
-        localFetch('http://members.example/', { headers: {}, signal: AbortSignal.timeout(1) }),
-      ).rejects.toThrow('proxy');
-      servers.pop()?.close();
-      await expect(members.ask('propose', { value: 1 }, options)).rejects.toMatchObject({
-        cause: { cause: { code: 'ECONNREFUSED' } },
-      });
-    } finally {
-      fetched.mockRestore();
-      if (before === undefined) delete process.env['NODE_USE_ENV_PROXY'];
-      else process.env['NODE_USE_ENV_PROXY'] = before;
     }
   });
 

@@ -18,7 +18,7 @@ import {
   VERIFIED,
 } from './link';
 import type { OpenSocket, SocketLike } from '../live-frames';
-import type { FetchText } from './local-fetch';
+import type { FetchText } from './quick-fetch';
 import { memberAddress } from './member-address';
 import { Races } from './races';
 import { Spread } from '../spread';

@@ -8,7 +8,7 @@ import { NoConnectionError } from './fetch-failure';
 import { onAbort } from '../waiting';
 
 /** The subset of `fetch` that the client uses to send requests to members. */
-export type FetchAnswer = (
+export type FetchText = (
   url: string,
   init: {
     readonly method?: string;
@@ -19,32 +19,15 @@ export type FetchAnswer = (
     /** The timeout for connecting, in milliseconds. The global `fetch` ignores it, and uses its own limit. */
     readonly connectMs?: number | undefined;
   },
-) => Promise<Response>;
+) => Promise<TextResponse>;
 
-/** A variant of `fetch` for callers that need only the response's status and text. */
-export type FetchText = (...asked: Parameters<FetchAnswer>) => Promise<TextResponse>;
-
-const LOCAL = /^(localhost|.+\.localhost|127\.\d+\.\d+\.\d+|\[::1\])$/;
-const OPTION = '--use-env-proxy';
-
-/** Returns whether Node.js is configured to send all `fetch` requests through the proxy in `HTTP_PROXY`. */
-const fetchesByProxy = (): boolean =>
-  process.env['NODE_USE_ENV_PROXY'] === '1' ||
-  process.execArgv.includes(OPTION) ||
-  (process.env['NODE_OPTIONS'] ?? '').includes(OPTION);
-
-/** Returns whether the program has installed a custom dispatcher for `fetch`, such as undici's ProxyAgent. */
-function hasOwnDispatcher(): boolean {
-  const dispatcher = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.1')) as object | undefined;
-  return dispatcher !== undefined && dispatcher.constructor.name !== 'Agent';
-}
+const LOCAL = /^(localhost|.+\.localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
 /**
  * The time after which the client closes an idle connection. It is shorter than the servers' idle timeout, because a
  * request could be lost if the server closed the connection just as the request was sent.
  */
 const IDLE_MS = 4_000;
-let keptAlive: HttpAgent | undefined;
 
 /** Loads `node:https` on first use, because it delays the start of a program that does not need TLS. */
 const https = (): typeof Https => process.getBuiltinModule('node:https');
@@ -61,15 +44,31 @@ function targetOf(url: string): RequestOptions {
   return target;
 }
 
-/** Sends a request with `node:http` or `node:https` and the given agent, which bypasses any proxy. */
-const askDirectly = (
-  agent: HttpAgent,
+const directAgents = new Map<string, HttpAgent>();
+
+/**
+ * Returns an agent that bypasses any proxy, or undefined for the global agent of Node.js, which uses the program's proxy.
+ * A proxy would resolve 127.0.0.1 to itself, and the global agent has other certificate authorities than `ca`.
+ */
+function agentFor({ protocol, hostname }: RequestOptions, ca: string | undefined): HttpAgent | undefined {
+  const isTls = protocol === 'https:';
+  if (!(isTls && ca !== undefined) && !LOCAL.test(hostname ?? '')) return undefined;
+  return getOrInsert(directAgents, isTls ? (ca ?? 'https:') : 'http:', () => {
+    const options = { keepAlive: true, timeout: IDLE_MS };
+    return isTls ? new (https().Agent)({ ...options, ca }) : new HttpAgent(options);
+  });
+}
+
+const send = (
+  ca: string | undefined,
   ...[url, { body, signal, connectMs, method, headers }]: Parameters<FetchText>
 ): ReturnType<FetchText> =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    const isTls = url.startsWith('https:');
-    const request = (isTls ? https().request : requestHttp)(merged(targetOf(url), { method, headers, agent }));
+    const target = targetOf(url);
+    const isTls = target.protocol === 'https:';
+    const agent = agentFor(target, ca);
+    const request = (isTls ? https().request : requestHttp)(merged(target, { method, headers, agent }));
     let isConnected = false;
     let timer: NodeJS.Timeout | undefined;
     const fail = (cause: unknown): void => {
@@ -114,31 +113,10 @@ const askDirectly = (
   });
 
 /**
- * Like `fetch`, but bypasses any proxy for servers on this machine, because a proxy would resolve 127.0.0.1 to itself.
+ * Returns a function that sends requests with `node:http` and `node:https`, which need a third of the CPU time of
+ * `fetch`. With `ca`, it trusts only those certificate authorities.
  */
-export const localFetch: FetchAnswer = async (url, init) => {
-  if (!fetchesByProxy() || !LOCAL.test(new URL(url).hostname)) return fetch(url, init);
-  const answer = await askDirectly(url.startsWith('https:') ? new (https().Agent)() : new HttpAgent(), url, init);
-  return new Response((await answer.text()) || null, { status: answer.status });
-};
-
-const agentsByCa = new Map<string, HttpAgent>();
-
-/** Returns the agent that trusts only these certificate authorities. The global `fetch` has no option for them. */
-function agentTrusting(ca: string): HttpAgent {
-  return getOrInsert(agentsByCa, ca, () => new (https().Agent)({ ca, keepAlive: true, timeout: IDLE_MS }));
-}
-
-/**
- * Returns a `localFetch` equivalent that uses much less CPU. It falls back to `localFetch` if a proxy, TLS or a custom
- * dispatcher is involved. With `ca`, it connects to HTTPS servers directly, and trusts only those authorities.
- */
-export function quickFetch(ca?: string): FetchText {
-  const byProxy = fetchesByProxy();
-  return async (url, init) => {
-    if (ca !== undefined && url.startsWith('https:')) return askDirectly(agentTrusting(ca), url, init);
-    if (byProxy || !url.startsWith('http:') || hasOwnDispatcher()) return localFetch(url, init);
-    keptAlive ??= new HttpAgent({ keepAlive: true, timeout: IDLE_MS });
-    return askDirectly(keptAlive, url, init);
-  };
-}
+export const quickFetch =
+  (ca?: string): FetchText =>
+  (url, init) =>
+    send(ca, url, init);
