@@ -38,7 +38,7 @@ export const CALLS = [
     name: 'decided-with-its-neighbour',
     section: '9.8',
     rule: "An envelope's certificate proves only those of its requests that were decided.",
-    patches: [patch('client/swarm/swarm-client', 'proof?.certified.has(index) !== true', 'proof === undefined')],
+    patches: [patch('client/swarm/proposals', 'proof?.certified.has(index) !== true', 'proof === undefined')],
     killers: [
       test(
         'client/swarm/swarm-client',

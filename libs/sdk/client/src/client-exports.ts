@@ -16,7 +16,9 @@ export { StateError, type StateErrorCode } from './state/state-error';
 export { JsonText } from '@concordat/protocol';
 export { type BallotOptions, type SwarmBallots } from './swarm/ballots';
 export { type LiveFrame } from './swarm/live-frames';
-export { SwarmClient, type Decision, type ProposeOptions, type WatchedBatch } from './swarm/swarm-client';
+export type { Decision, ProposeOptions } from './swarm/proposals';
+export { SwarmClient } from './swarm/swarm-client';
+export type { WatchedBatch } from './swarm/watched-batch';
 
 // Keys and locks
 export type { Change, Claim, Comparison, Entry, Limits, LockState, Step, StepResult } from '@concordat/shared-state';

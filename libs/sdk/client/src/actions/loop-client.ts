@@ -17,8 +17,6 @@ export interface LoopParts {
   readonly store?: TicketStore | undefined;
   /** The oldest protocol under which a ticket of this swarm may have been requested. Only `old-keys/` reads it. */
   readonly firstProtocol: number;
-  /** Returns the protocol of the newest verified epoch. Every response updates it. */
-  readonly protocol: () => number;
 }
 
 /** What the approval loop needs of `SwarmTickets`, which itself uses the loop. */

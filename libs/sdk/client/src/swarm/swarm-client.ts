@@ -1,16 +1,7 @@
 import type { AnswerOf, CallArguments, CallName } from '@concordat/api';
-import {
-  type Category,
-  JsonText,
-  type Millis,
-  type Priority,
-  proposalId as idOf,
-  toBase64Url,
-} from '@concordat/protocol';
+import { toBase64Url } from '@concordat/protocol';
 import type { SwarmApps } from '../apps/swarm-apps';
 import type { AppModule, SwarmApp, UntypedModule } from '../apps/types';
-import { RefusedRequest } from '../ask-members';
-import type { DecisionCertificate } from '../decisions/decision-format';
 import type { EpochPin } from '../epochs/epoch-pin';
 import { checkObject, checkOptions, checkSurplus } from '../options/check-options';
 import { noOrchestrator, type SwarmSecurityStatus } from '../protection/security-status';
@@ -23,83 +14,22 @@ import type { SwarmClients } from '../clients/swarm-clients';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { retryOverloads } from './back-off';
 import { SwarmBallots } from './ballots';
-import { checkJson, parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
-import { confirmedLookUp } from './confirmed-lookup';
-import type { Placed } from './envelopes';
+import { checkJson } from '../json/value-texts';
 import type { EpochConfirmer } from './epoch-confirmer';
-import {
-  isTemporary,
-  isUndecided,
-  NotDecidedError,
-  NotSentError,
-  SwarmError,
-  UnprovenError,
-  UnreachableError,
-} from './errors';
+import { NotSentError, SwarmError, UnreachableError } from './errors';
 import { followBatches, followEvents, untilAny } from './following';
-import {
-  type AskingOptions,
-  call,
-  type ClientEndpoint,
-  type LinkOptions,
-  type SwarmLink,
-  UNVERIFIED,
-} from './links/link';
+import { call, type LinkOptions, type SwarmLink } from './links/link';
 import type { LiveFrame } from './live-frames';
+import { type Decision, Proposals, type ProposeOptions } from './proposals';
 import { createSignedAccess } from './signed-access';
-import { SignedProposals } from './signed-proposals';
-import { SignedWrite } from './signed-write';
 import { createStateFeatures, type StateFeatures } from './state-features';
-import type { Submitted } from './submitter';
 import type { Proofs } from './proofs';
 import type { Trust } from './trust';
-import { UnsignedProposals } from './unsigned-proposals';
 import type { VerifiedLog } from './verified-log';
-import { pause, TIMEOUT_MS } from './waiting';
 import type { WatchedBatch } from './watched-batch';
 import { Closable } from './disposal';
 
-/** The options of `propose` and `decide`. */
-export interface ProposeOptions {
-  /** The proposal's category. Default: `general`. */
-  readonly category?: Exclude<Category, 'swarm_key' | 'ballot' | 'ballot_key' | 'log_head' | 'state'>;
-  /** The proposal's priority. Default: `normal`. */
-  readonly priority?: Priority;
-  /** A JSON object that is stored with the value. */
-  readonly metadata?: Readonly<Record<string, unknown>>;
-  /** The proposal expires unless it is decided within this many milliseconds. Default: 30,000. Minimum: 1,000. */
-  readonly timeoutMs?: number;
-  /** Aborts the wait. The proposal may still be decided. */
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** A decided proposal with its certificate. */
-export interface Decision {
-  /** The proposal's id, which you can pass to `swarm.decision` and `swarm.why`. */
-  readonly proposalId: string;
-  /** The decided value, parsed. */
-  readonly value: unknown;
-  /**
-   * The exact JSON text that was proposed. Undefined if the value is not JSON; `value` is then `{"$base64url": "..."}`.
-   */
-  readonly valueText: string | undefined;
-  /** False if `value` lost information from `valueText`: digits beyond JavaScript's precision, or a duplicate key. */
-  readonly isValueExact: boolean;
-  /** The position in the log of the batch that contains the proposal. */
-  readonly sequence: number;
-  /** The view (leader period) in which the batch was decided. */
-  readonly view: number;
-  /** The proof of the decision, which anyone can verify offline with `verifyDecision`. */
-  readonly certificate: DecisionCertificate;
-  /**
-   * The members whose signatures this client verified. Undefined without a genesis, in which case nothing was verified.
-   */
-  readonly committedBy: readonly string[] | undefined;
-}
-
 type AnyFields = Readonly<Record<string, unknown>>;
-
-export type { WatchedBatch };
 
 /** The dependencies of a SwarmClient. `connect` creates them. */
 export interface SwarmClientParts {
@@ -118,18 +48,11 @@ export interface SwarmClientParts {
 const ANSWER_MS = 5_000;
 /** The first member gets half of this time, and waits up to 4 s for the orchestrator. */
 const SECURITY_STATUS_MS = 10_000;
-/** The pause before a lagging member is queried again. */
-const BEHIND_MS = 10;
-/** The minimum number of recent proposal ids that a client remembers as decided. */
-const DECIDED_MAX = 4_096;
-
 const linkOptionsOf = ({ timeoutMs, signal, headers }: Partial<LinkOptions>): Partial<LinkOptions> => ({
   signal,
   ...(timeoutMs !== undefined && { timeoutMs }),
   ...(headers !== undefined && { headers }),
 });
-
-const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /**
  * A client of a swarm. Create one with `connect`, and share it within your process. `await using` closes it.
@@ -150,13 +73,7 @@ export class SwarmClient extends Closable {
   readonly apps: SwarmApps;
   private readonly features: StateFeatures;
   private readonly closed = new AbortController();
-  private readonly signed: SignedProposals | undefined;
-  private readonly unsigned: UnsignedProposals;
-  /**
-   * The ids of this client's recently decided proposals, in a newer and an older set. If a member does not know one of
-   * these ids, the client assumes that the member is lagging and retries.
-   */
-  private decided = [new Set<string>(), new Set<string>()] as const;
+  private readonly proposals: Proposals;
   private readonly proofs: Proofs | undefined;
   private readonly log: VerifiedLog | undefined;
   private readonly confirmer: EpochConfirmer | undefined;
@@ -165,7 +82,6 @@ export class SwarmClient extends Closable {
   constructor(private readonly parts: SwarmClientParts) {
     super();
     const { link, trust, timeoutMs } = parts;
-    this.unsigned = new UnsignedProposals(link);
     const { signal } = this.closed;
     const access = trust && createSignedAccess(link, trust, signal, timeoutMs);
     const features = createStateFeatures(
@@ -177,11 +93,11 @@ export class SwarmClient extends Closable {
     this.clients = features.clients;
     this.apps = features.apps;
     this.features = features;
+    this.proposals = new Proposals({ link, trust, access, timeoutMs });
     if (trust === undefined || access === undefined) return;
     const { proofs, confirmer } = access;
     this.proofs = proofs;
     this.log = access.log;
-    this.signed = new SignedProposals(link, trust, access);
     this.ownBallots = new SwarmBallots(link, trust, proofs, features.closing);
     this.confirmer = confirmer;
     if (parts.confirmsAtOnce === true) confirmer.start();
@@ -229,9 +145,7 @@ export class SwarmClient extends Closable {
    */
   async propose(value: unknown, options: ProposeOptions = {}, ...surplus: []): Promise<string> {
     checkOptions('swarm.propose', options, surplus);
-    if (this.signed === undefined) return (await this.submitUnsigned(value, options, false)).proposal_id;
-    const { outcome, index } = await this.sign(this.signed, value, options, false);
-    return idOf(outcome.envelope, index);
+    return this.proposals.propose(value, options);
   }
 
   /**
@@ -250,17 +164,7 @@ export class SwarmClient extends Closable {
    */
   async decide(value: unknown, options: ProposeOptions = {}, ...surplus: []): Promise<Decision> {
     checkOptions('swarm.decide', options, surplus);
-    const knownEpoch = this.proofs?.epochs.newest.epoch ?? 0;
-    const decision = await (this.signed === undefined
-      ? this.read(await this.submitUnsigned(value, options, true), options.signal)
-      : this.decisionIn(await this.sign(this.signed, value, options, true), options));
-    if (decision.certificate.epoch < knownEpoch)
-      throw new UnprovenError(
-        `the certificate of ${decision.proposalId} is from an epoch that had ended before the request`,
-      );
-    const [latest] = this.decided;
-    if (latest.add(decision.proposalId).size >= DECIDED_MAX) this.decided = [new Set(), latest];
-    return decision;
+    return this.proposals.decide(value, options);
   }
 
   /**
@@ -269,13 +173,7 @@ export class SwarmClient extends Closable {
    */
   async decision(proposalId: string, options: Pick<ProposeOptions, 'signal'> = {}, ...surplus: []): Promise<Decision> {
     checkOptions('swarm.decision', options, surplus);
-    const { signal } = options;
-    const { log, proofs } = this;
-    if (this.decided.some((ids) => ids.has(proposalId))) return this.decisionElsewhere(proposalId, { signal });
-    if (proofs === undefined) return this.lookUp(proposalId, { signal });
-    return confirmedLookUp(this.parts.link, proofs.epochs.newest.f, (asking) =>
-      this.lookUp(proposalId, { ...asking, signal }, log),
-    );
+    return this.proposals.decision(proposalId, options.signal);
   }
 
   /**
@@ -410,7 +308,8 @@ export class SwarmClient extends Closable {
     ...surplus: []
   ): Promise<void> {
     checkOptions('swarm.relayVote', options, surplus);
-    await this.ask('vote', vote, options);
+    const { timeoutMs = ANSWER_MS, signal } = options;
+    await this.parts.link.ask('vote', vote, { timeoutMs, signal });
   }
 
   /**
@@ -426,144 +325,5 @@ export class SwarmClient extends Closable {
       this.closed.abort(new SwarmError('the client is closed'));
       return this.parts.link.close();
     });
-  }
-
-  private ask(
-    endpoint: ClientEndpoint,
-    question: Readonly<Record<string, unknown>>,
-    { timeoutMs = ANSWER_MS, signal }: Partial<LinkOptions>,
-  ): Promise<unknown> {
-    return this.parts.link.ask(endpoint, question, { timeoutMs, signal });
-  }
-
-  /** Submits a value unsigned, for a gateway to sign. */
-  private submitUnsigned(value: unknown, options: ProposeOptions, wait: boolean): Promise<AnswerOf<'propose'>> {
-    const { category, priority, signal, timeoutMs = this.parts.timeoutMs } = options;
-    const written = new JsonText(proposedText(value));
-    const metadata =
-      options.metadata === undefined ? undefined : new JsonText(proposedText(options.metadata, 'metadata'));
-    return this.unsigned.propose(
-      written,
-      { category, priority, metadata, timeout_ms: timeoutMs, ...(wait && { wait }) },
-      signal,
-    );
-  }
-
-  /** Signs a value, and submits it in one envelope with the other proposals made in this event-loop iteration. */
-  private sign(
-    signed: SignedProposals,
-    value: unknown,
-    options: ProposeOptions,
-    wait: boolean,
-  ): Promise<Placed<Submitted>> {
-    const { category = 'general', priority = 'normal', metadata, signal } = options;
-    const { timeoutMs = this.parts.timeoutMs ?? TIMEOUT_MS } = options;
-    const request = {
-      category,
-      priority,
-      proposer: '',
-      expiresAt: Math.floor((this.parts.link.runtime ?? Date).now() + timeoutMs) as Millis,
-      value: utf8.encode(proposedText(value)),
-      metadata: metadata === undefined ? new Uint8Array(0) : utf8.encode(proposedText(metadata, 'metadata')),
-    };
-    return signed.add(request, { wait, timeoutMs, signal, startMs: performance.now() });
-  }
-
-  private async decisionIn(
-    { outcome: { envelope, status, proof, isConfirmed }, index }: Placed<Submitted>,
-    options: ProposeOptions,
-  ): Promise<Decision> {
-    const proposalId = idOf(envelope, index);
-    if (status !== 'decided' && status !== 'partial') throw new NotDecidedError(proposalId, status, isConfirmed);
-    const valueText = decoder.decode(envelope.requests[index]?.value);
-    if (proof?.certified.has(index) !== true) {
-      const found = await this.ownDecision(proposalId, options);
-      // If the decided value differs, another process with the same signing key used this nonce first, and this
-      // proposal was not decided.
-      if (found.valueText !== valueText) throw new NotDecidedError(proposalId, 'rejected');
-      return found;
-    }
-    const certificate = { ...proof.certificate, proposal_id: proposalId, request_index: index };
-    const { value, isExact: isValueExact } = parseValueText(valueText, undefined);
-    const { sequence, view } = certificate;
-    return { proposalId, value, valueText, isValueExact, sequence, view, certificate, committedBy: proof.committedBy };
-  }
-
-  private async lookUp(proposalId: string, options: Partial<AskingOptions>, log?: VerifiedLog): Promise<Decision> {
-    const answer = await call(this.parts.link, 'get_proposal', { proposal_id: proposalId }, options);
-    return this.read(answer, options.signal, proposalId, log);
-  }
-
-  /**
-   * Fetches the certificate of a proposal that a member reported as decided without sending proof. If one member
-   * returns an error, the next member is tried.
-   */
-  private async ownDecision(proposalId: string, { signal }: ProposeOptions): Promise<Decision> {
-    const tries = new SignedWrite(this.parts.link, this.proofs?.epochs.newest.f ?? 0);
-    tries.restartInDoubt();
-    try {
-      const limits = { signal, endMs: performance.now() + ANSWER_MS, tryMs: ANSWER_MS };
-      return await tries.withFailover(
-        limits,
-        ({ once: _, ...options }) => this.lookUp(proposalId, options),
-        UNVERIFIED,
-      );
-    } catch (thrown) {
-      signal?.throwIfAborted();
-      if (thrown instanceof UnprovenError) throw thrown;
-      if (thrown instanceof NotDecidedError)
-        throw new NotDecidedError(proposalId, thrown.status, tries.isConfirmed(thrown));
-      throw tries.outcome(thrown);
-    }
-  }
-
-  /** Fetches a decision that this client has already seen. Retries while the current member catches up. */
-  private async decisionElsewhere(proposalId: string, { signal }: ProposeOptions): Promise<Decision> {
-    const endMs = performance.now() + ANSWER_MS;
-    for (;;) {
-      try {
-        return await this.lookUp(proposalId, { signal });
-      } catch (thrown) {
-        const isBehind = thrown instanceof RefusedRequest ? thrown.code === 'UNKNOWN_PROPOSAL' : isUndecided(thrown);
-        if (!(isBehind || isTemporary(thrown)) || performance.now() > endMs) throw thrown;
-      }
-      await pause(BEHIND_MS, signal);
-    }
-  }
-
-  /**
-   * Converts a response into a verified decision. The response must be for the proposal id `asked`, if given. This
-   * check is needed because a Byzantine member could return a valid certificate for another proposal. With `log`, the
-   * outcome is verified too.
-   */
-  private async read(
-    answer: unknown,
-    signal: AbortSignal | undefined,
-    asked?: string,
-    log?: VerifiedLog,
-  ): Promise<Decision> {
-    const {
-      status,
-      proposal_id: proposalId,
-      ...fields
-    } = answer as Readonly<Record<string, unknown>> & {
-      readonly status: NotDecidedError['status'] | 'decided';
-      readonly proposal_id: string;
-    };
-    if (asked !== undefined && proposalId !== asked)
-      throw new UnprovenError(`the response is about ${proposalId}, not about ${asked}`);
-    if (status !== 'decided') throw new NotDecidedError(proposalId, status);
-    const certificate = fields['certificate'] as DecisionCertificate | undefined;
-    if (certificate === undefined) throw new UnprovenError(`the response for ${proposalId} has no certificate`);
-    const { sequence, view } = certificate;
-    await this.proofs?.waitFor(certificate.epoch, signal);
-    const proof = await this.proofs?.check(certificate, proposalId);
-    if (proof !== undefined) await log?.checkOutcome(proof, signal);
-    const { value, text, isExact } =
-      proof === undefined
-        ? parseSerializedValue(fields['decided_value'], fields['value_encoding'])
-        : parseValueText(proof.value_text, proof.decided_value);
-    const valueFields = { value, valueText: text, isValueExact: isExact };
-    return { proposalId, ...valueFields, sequence, view, certificate, committedBy: proof?.committed_by };
   }
 }

@@ -81,8 +81,8 @@ export function setLongTimer(callback: () => void, delayMs: number): () => void 
 
 /** Resolves after `ms` milliseconds. Rejects with the signal's reason. */
 export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  let timer: ReturnType<typeof setTimeout>;
-  const over = new Promise<void>((resolve) => (timer = setTimeout(resolve, ms)));
+  const { promise: over, resolve }: PromiseWithResolvers<void> = Promise.withResolvers();
+  const timer = setTimeout(resolve, ms);
   return unlessAborted(over, signal).finally(() => clearTimeout(timer));
 }
 

@@ -4,7 +4,7 @@ import { DecidingLink } from '../testing/deciding-link';
 import { settled } from '../testing/fake-time';
 import { HttpLink } from './links/http-link';
 import type { SwarmLink } from './links/link';
-import type { FetchText } from './links/local-fetch';
+import type { FetchText } from './links/quick-fetch';
 import { NatsLink } from './links/nats-link';
 import { SwarmClient } from './swarm-client';
 

@@ -115,7 +115,6 @@ export class SwarmTickets {
       store: parts.channel.members.link.runtime?.store,
       keysOf: (policy, options) => lookUpKeys(parts, policy, options),
       firstProtocol: isFirst ? protocolOf(trust.genesis.table) : 0,
-      protocol: () => (parts.checks === undefined ? 0 : protocolOf(parts.checks.proofs.epochs.newest.table)),
     };
   }
 
@@ -152,7 +151,8 @@ export class SwarmTickets {
     } as const;
     const ask = checkedRequest({ ...request, digest: salt === undefined ? undefined : actionDigest(action) }) as Ask;
     const text = argumentsText(action.arguments);
-    if (costMax === undefined && !supports(this.loopParts.protocol(), 'requiredCosts')) {
+    const table = this.parts.checks?.proofs.epochs.newest.table;
+    if (costMax === undefined && (table === undefined || !supports(table, 'requiredCosts'))) {
       const failure = missingCost(ask, await this.policies(options));
       if (failure !== undefined && !repeatsTicket(ask, await this.find(kind, key, options)))
         throw stateErrorOf(failure);
