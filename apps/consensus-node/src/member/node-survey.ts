@@ -70,7 +70,7 @@ export class NodeSurvey {
       const { status, swarm_id: swarmId, protocol, public_keys: keys } = surveyed.parse(await this.ask(node));
       if (swarmId !== this.member.swarmId) return { unavailable: 'runs with another genesis' };
       if (status === 'halted') return { unavailable: 'has halted' };
-      return { protocol, publicKeys: (keys ?? []).map(fromBase64Url) };
+      return { protocol, publicKeys: keys.map(fromBase64Url) };
     } catch {
       return { unavailable: 'does not respond' };
     }

@@ -40,7 +40,7 @@ const clockText = ({ node_id: name, not_voting_because: why }: NodeStatus): stri
   `${name}: ${why ?? 'its clock is wrong'}`;
 
 /** Returns the member's own explanations of the given problems, without the marks around commands. */
-const messagesOf = ({ problems = [] }: SwarmStatus, ...codes: readonly ProblemCode[]): string[] =>
+const messagesOf = ({ problems }: SwarmStatus, ...codes: readonly ProblemCode[]): string[] =>
   problems
     .filter(({ code }) => codes.some((wanted) => wanted === code))
     .map(({ message }) => message.replaceAll('`', ''));

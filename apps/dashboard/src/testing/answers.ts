@@ -15,6 +15,7 @@ export function swarm(
     weight: 1,
     protocol: 7,
     total_decisions: 7,
+    not_voting_because: null,
     ...changes[index],
   }));
   const f = Math.floor((count - 1) / 3);
@@ -42,6 +43,12 @@ export function swarm(
     executed_sequence: 7,
     ...{ status: 'healthy', healthy_nodes: reachable.length, byzantine_nodes: 0, stable_sequence: 0 },
     ...{ epoch_ends_at: null, next_epoch: null, oldest_waiting: null, fast_path_share: null },
+    problems: [],
+    disk: {
+      ...{ used_bytes: 0, limit_bytes: null, limit_age_ms: null, limit_sequences: null, free_bytes: null },
+      ...{ reserve_bytes: 0, accepts_writes: true, bytes_per_day: 0, days_left: null },
+    },
+    memory: { limit_bytes: 2 ** 30, state_bytes_max: 2 ** 28 },
     ...status,
   };
 }

@@ -14,8 +14,7 @@ function intactText(log: PageAnswer['log']): string {
 
 function loggingText(log: PageAnswer['log']): string {
   if (log === null) return 'unknown';
-  const { damage, not_logging_because: reason = damage } = log;
-  return reason === null ? 'yes' : 'no';
+  return log.not_logging_because === null ? 'yes' : 'no';
 }
 
 /** A card that shows the audit log's size and Merkle root, and how many of its entries the members have signed. */

@@ -18,7 +18,10 @@ export const ERRORS = {
   MALFORMED_HTTP: [400, 'The bytes cannot be parsed as an HTTP request.'],
   MALFORMED_JSON: [400, 'The request is not valid UTF-8 JSON, or is nested too deeply.'],
   MALFORMED_MESSAGE: [400, 'The fields do not form a valid consensus message.'],
-  NOT_SUPPORTED: [400, 'This swarm, or this category of request, does not support the requested feature.'],
+  NOT_SUPPORTED: [
+    400,
+    'This swarm, or this category of request, does not support the requested feature. If its protocol is too old for a client, upgrade the members.',
+  ],
   UNKNOWN_TYPE: [400, 'A WebSocket frame has a `type` that the member does not accept.'],
   INVALID_PROOF: [401, "The proof of the client's key is for another member or time, or its signature is invalid."],
   SESSION_ENDED: [401, "The session of the approvers' page is missing or has expired. Sign in again."],

@@ -107,7 +107,7 @@ describe('the table of API operations', () => {
 
   it('accepts malformed entries in log exports and proofs, so that the verifier can report them', () => {
     const changed = { index: 0, event: {} };
-    const page = { format: '', swarm_id: '', log: '', from: 0, next: null, entries: [changed] };
+    const page = { format: '', swarm_id: '', log: '', from: 0, next: null, archived: 0, entries: [changed] };
     expect(
       OPERATIONS.export_log.answer.safeParse({ ...page, head: 1, appointment: 2, receipts: [3] }).error,
     ).toBeUndefined();

@@ -48,9 +48,9 @@ function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
     ['not voting', idle.length === 0 ? undefined : idle],
     ['observers', observers.length === 0 ? undefined : observers.map(({ node_id: node }) => node)],
     ['links down', links.length === 0 ? undefined : links.map(({ from, to }) => `${from} to ${to}`)],
-    ...(status.disk === undefined ? [] : diskFields(status.disk)),
+    ...diskFields(status.disk),
     ...(room ? roomFields(room.holder, room) : []),
-    ...(status.problems ?? []).map(({ message }) => ['problem', message] as const),
+    ...status.problems.map(({ message }) => ['problem', message] as const),
   ]);
   const members = renderTable(
     ['node', 'state', 'role', 'reputation', 'isolated', 'decisions'],

@@ -117,15 +117,9 @@ async function show(
   return EXIT.done;
 }
 
-/**
- * Returns true if a member is not voting. Earlier releases do not report `not_voting_because`, so fall back to the
- * member's state.
- */
-const isIdle = ({
-  state,
-  not_voting_because: why,
-}: AnswerOf<'get_cluster_status'>['node_statuses'][number]): boolean =>
-  why === undefined ? state === 'unreachable' || state === 'byzantine' : why !== null;
+/** Returns true if a member is not voting. */
+const isIdle = ({ not_voting_because: why }: AnswerOf<'get_cluster_status'>['node_statuses'][number]): boolean =>
+  why !== null;
 
 /**
  * Returns the member table against which a change would be validated, and the members that are not voting. The table is

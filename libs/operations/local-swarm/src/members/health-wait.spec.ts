@@ -10,6 +10,7 @@ const FULL = {
   not_voting_because: null,
   out_of_reach: [],
   byzantine_nodes: [],
+  problems: [],
 };
 
 describe('the health of a starting member', () => {

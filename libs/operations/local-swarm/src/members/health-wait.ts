@@ -25,8 +25,8 @@ export type MemberCheck = (health: Health, url: string) => string | undefined | 
  * log time is ahead. Only a running swarm can recover from these conditions, so they must not make the startup fail.
  */
 export function isWell(health: Health): boolean {
-  const { status, clients = 0, clients_max: clientsMax = Infinity } = health;
-  const isExplained = clients >= clientsMax || health.problems?.some(({ code }) => code === 'log_time_ahead') === true;
+  const { status, clients, clients_max: clientsMax } = health;
+  const isExplained = clients >= clientsMax || health.problems.some(({ code }) => code === 'log_time_ahead');
   if (status !== 'degraded' || !isExplained) return status === 'healthy';
   return health.not_voting_because === null && health.out_of_reach.length + health.byzantine_nodes.length === 0;
 }

@@ -66,4 +66,4 @@ export const isGone = ({ state, answers }: Pick<LocalMemberStatus, 'state' | 'an
 
 /** Returns true if a member is running, but has stopped executing, or knows that the members' states differ. */
 export const isHalted = ({ health }: Pick<LocalMemberStatus, 'health'>): boolean =>
-  health?.status === 'halted' || health?.problems?.some(({ code }) => code === 'states_differ') === true;
+  health?.status === 'halted' || health?.problems.some(({ code }) => code === 'states_differ') === true;

@@ -70,6 +70,6 @@ export async function confirmMember(folder: PartyFolder): Promise<void> {
   if (!existsSync(folder.path(VOTING_STATE))) return;
   const api = new HttpApi(folder.memberUrl(), folder.adminToken(), { ca: folder.own().ca });
   const health = await api.call('get_health', {}, { timeoutMs: 2_000 }).catch(() => undefined);
-  const problem = health?.problems?.find(({ code }) => code === 'tokens_file_invalid');
+  const problem = health?.problems.find(({ code }) => code === 'tokens_file_invalid');
   if (problem !== undefined) throw notApplied(`the member cannot load it: ${problem.message}`);
 }

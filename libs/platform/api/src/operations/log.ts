@@ -10,7 +10,7 @@ import {
 } from '@concordat/audit-log';
 import type { Signed, SignedAppointment } from '@concordat/guards';
 import { z } from 'zod';
-import { digest, named, specified, text, texts, unchecked, whole, openEnum, yesNo, added } from '../answer-fields';
+import { digest, named, specified, text, texts, unchecked, whole, openEnum, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { anyText, fields, flag, integer, limit, oneOf } from '../request-fields';
@@ -23,11 +23,12 @@ const ofMember = z.object({
 const batchCertificates = ofMember.extend({
   oldest: whole.describe('The member stores all decisions from this sequence onward.'),
   decisions: z.array(specified('9.11', { epoch: whole, sequence: whole, batch_digest: digest })),
-  operator_envelopes: added(
-    '0.4.0',
-    z.array(z.object({ sequence: whole, index: whole, envelope: text, path: texts })),
-    'The envelopes of these batches with which one operator sets limits or a namespace, each with its Merkle path.',
-  ),
+  operator_envelopes: z
+    .array(z.object({ sequence: whole, index: whole, envelope: text, path: texts }))
+    .exactOptional()
+    .describe(
+      'The envelopes of these batches with which one operator sets limits or a namespace, each with its Merkle path.',
+    ),
 });
 
 export const WITNESSES = topic('Audit log', ['member'], {
@@ -64,10 +65,9 @@ export const WITNESSES = topic('Audit log', ['member'], {
   },
 });
 
-const archived = added('0.4.0', whole, 'The number of entries in the archive, which `kept` lists.');
-const damagedRanges = added(
-  '0.6.0',
-  z.array(
+const archived = whole.describe('The number of entries in the archive, which `kept` lists.');
+const damagedRanges = z
+  .array(
     z.object({
       from: whole,
       through: whole,
@@ -75,9 +75,11 @@ const damagedRanges = added(
       until: whole.exactOptional().describe('The time of the intact entry after the range.'),
       accepted: yesNo.describe('True if an operator has accepted the loss with an import.'),
     }),
-  ),
-  'The indexes of the entries that the logger can no longer read, with both ends included (specification, 12.11).',
-);
+  )
+  .exactOptional()
+  .describe(
+    'The indexes of the entries that the logger can no longer read, with both ends included (specification, 12.11).',
+  );
 const status = z.object({
   log: text,
   swarm_id: text,
@@ -86,20 +88,22 @@ const status = z.object({
   ),
   damage: text.nullable(),
   damaged_ranges: damagedRanges,
-  not_logging_because: added('0.6.0', text.nullable(), 'Why the logger does not log. Null if it keeps up.'),
+  not_logging_because: text.nullable().describe('Why the logger does not log. Null if it keeps up.'),
   size: whole,
   oldest: whole.describe('The index of the oldest entry that has not been pruned.'),
   root: text.nullable(),
   bytes: whole,
   archived,
-  archive_bytes: added('0.4.0', whole, 'The size of the archived entries with their proofs.'),
-  archive_bytes_max: added('0.5.0', whole, 'The size limit of the archive, or else the size that its disk allows.'),
-  audit_retention_days: added('0.5.0', whole, 'The number of days for which finished tickets are retained.'),
-  dropped_early: added(
-    '0.4.0',
-    z.record(z.string(), whole),
-    'The number of entries, by class, that a size limit has dropped before their retention time since the logger started.',
-  ),
+  archive_bytes: whole.describe('The size of the archived entries with their proofs.'),
+  archive_bytes_max: whole
+    .exactOptional()
+    .describe('The size limit of the archive, or else the size that its disk allows.'),
+  audit_retention_days: whole.exactOptional().describe('The number of days for which finished tickets are retained.'),
+  dropped_early: z
+    .record(z.string(), whole)
+    .describe(
+      'The number of entries, by class, that a size limit has dropped before their retention time since the logger started.',
+    ),
   witnessed: witnessed.nullable(),
   sequence: whole.describe(
     "The last sequence that the memory logger has processed. That batch's log entries are on disk.",
@@ -115,11 +119,10 @@ const receipts = z.array(unchecked(specified<Signed<PruningReceipt>>('12.6')));
 const signedHead = {
   head: unchecked(specified<Signed<LogHead>>('12.6').nullable()),
   appointment: unchecked(specified<SignedAppointment>('12.1')),
-  epochs: added(
-    '0.3.0',
-    z.unknown(),
-    'The epoch chain up to a member table that appoints the logger, if the genesis does not.',
-  ),
+  epochs: z
+    .unknown()
+    .exactOptional()
+    .describe('The epoch chain up to a member table that appoints the logger, if the genesis does not.'),
 };
 const page = z.object({
   format: text,
@@ -203,19 +206,16 @@ export const LOG = topic('Audit log', ['memory-logger'], {
       'LogExport',
       page.extend({
         entries: z.array(unchecked(entry)),
-        placeholders: added(
-          '0.6.0',
-          z.array(specified<Placeholder>('12.11', { damaged: digest, index: whole })),
-          "The hashes of this page's damaged entries, if there are any.",
-        ),
+        placeholders: z
+          .array(specified<Placeholder>('12.11', { damaged: digest, index: whole }))
+          .exactOptional()
+          .describe("The hashes of this page's damaged entries, if there are any."),
         ...signedHead,
         receipts,
         archived,
-        damage: added(
-          '0.6.0',
-          unchecked(specified<Signed<DamageStatement>>('12.11')),
-          'The damaged ranges, if there are any.',
-        ),
+        damage: unchecked(specified<Signed<DamageStatement>>('12.11'))
+          .exactOptional()
+          .describe('The damaged ranges, if there are any.'),
       }),
     ),
     errors: [...errors, 'FUTURE_CURSOR'],

@@ -1,6 +1,6 @@
 import { CAPABILITIES_MAX, PROTOCOL_MAX, REASON_LENGTH_MAX } from '@concordat/protocol';
 import { z } from 'zod';
-import { added, base64url, digest, named, ratio, specified, text, texts, whole, yesNo } from '../answer-fields';
+import { base64url, digest, named, ratio, specified, text, texts, whole, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { fields, flag, id, jsonObject, timeout } from '../request-fields';
@@ -31,7 +31,9 @@ const score = ofNode.extend({ behavior_score: ratio, reason: text.max(REASON_LEN
 const ofProposal = z.object({ proposal_id: text, node_id: text });
 const pending = ofProposal.extend({
   status: z.literal('pending'),
-  warning: added('0.6.0', text, 'Set if the swarm tolerates no further failure after the change, or loses its quorum.'),
+  warning: text
+    .exactOptional()
+    .describe('Set if the swarm tolerates no further failure after the change, or loses its quorum.'),
 });
 const decided = pending.extend({
   status: z
@@ -56,7 +58,7 @@ const joined = changed.extend({ connection_params: connection });
 const observing = ofProposal.extend({
   ...cluster,
   status: z.literal('observer'),
-  next_step: added('0.6.0', text, 'How the observer becomes a voting member.'),
+  next_step: text.describe('How the observer becomes a voting member.'),
   connection_params: connection,
 });
 const scored = decided.extend({

@@ -1,6 +1,6 @@
 import { RULES } from '@concordat/shared-state';
 import { z } from 'zod';
-import { added, text, texts, whole, openEnum, yesNo } from '../answer-fields';
+import { text, texts, whole, openEnum, yesNo } from '../answer-fields';
 import { NOT_KNOWN } from '../errors';
 import { topic } from '../operation';
 import { anyText, fields, flag, id, integer } from '../request-fields';
@@ -17,13 +17,15 @@ import { SWARM } from './swarm';
 import { budget, earlierRejections, halt, ticket } from './ticket-fields';
 import { TICKETS } from './tickets';
 
-const names = added('0.4.0', z.record(text, text), 'The names of the admitted clients in this response, by client id.');
+const names = z
+  .record(text, text)
+  .exactOptional()
+  .describe('The names of the admitted clients in this response, by client id.');
 
-const checks = added(
-  '0.6.0',
-  z.record(text, CHANGES.check_change.answer),
-  'Who could vote after the changes of the member table, by change id.',
-);
+const checks = z
+  .record(text, CHANGES.check_change.answer)
+  .exactOptional()
+  .describe('Who could vote after the changes of the member table, by change id.');
 
 const { total_decisions, avg_duration_ms, recent_decisions } = PROPOSALS.get_history.answer.shape;
 const listed = recent_decisions.element
@@ -60,7 +62,7 @@ const askedTicket = shownTicket.extend({
     z.object({
       id: text,
       name: text,
-      keys: added('0.4.0', texts, 'The clients that now vote for this approver. The default is `id` alone.'),
+      keys: texts.exactOptional().describe('The clients that now vote for this approver. The default is `id` alone.'),
       may_vote: yesNo.describe('Whether the policy still lists this approver.'),
     }),
   ),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { added, named, text, texts, yesNo } from '../answer-fields';
+import { named, text, texts, yesNo } from '../answer-fields';
 import { SERVICES, topic } from '../operation';
 
 /**
@@ -61,17 +61,14 @@ export const GUARD = topic('This process', ['validator', 'security-monitor', 'me
         status: text.describe(
           '`deaf` means that the guard cannot reach the broker, or that the broker rejects a required subscription. `unappointed` means that members reject the messages of the guard.',
         ),
-        broker_problem: added(
-          '0.3.0',
-          text,
-          'Why the guard cannot reconnect to the broker, or the subscriptions that the broker rejected.',
-        ),
-        appointment: added(
-          '0.3.0',
-          z.unknown(),
-          "The guard's signed appointment, if it has one (specification, 12.1).",
-        ),
-        appointment_problem: added('0.3.0', text, 'The reason why the guard is not appointed, if any.'),
+        broker_problem: text
+          .exactOptional()
+          .describe('Why the guard cannot reconnect to the broker, or the subscriptions that the broker rejected.'),
+        appointment: z
+          .unknown()
+          .exactOptional()
+          .describe("The guard's signed appointment, if it has one (specification, 12.1)."),
+        appointment_problem: text.exactOptional().describe('The reason why the guard is not appointed, if any.'),
       }),
     ),
     statuses: [200, 503],

@@ -96,11 +96,10 @@ const progressFields = {
 const accepted = z.object({
   proposal_id: text,
   ...progressFields,
-  value_compacted: added(
-    '0.2.0',
-    z.literal(true),
-    "Present if the value's text was too long and was ordered as compact JSON.",
-  ),
+  value_compacted: z
+    .literal(true)
+    .exactOptional()
+    .describe("Present if the value's text was too long and was ordered as compact JSON."),
   approved_in: text.exactOptional().describe('The id of the ballot in which all members approved the proposal.'),
 });
 const decision = {
@@ -179,13 +178,18 @@ const submitted = z.object({
   view: whole.exactOptional(),
   duration_ms: duration.exactOptional(),
   outcomes: counts(OUTCOME_NAMES).exactOptional().describe('The number of requests with each outcome.'),
-  certificate: added(
-    '0.2.0',
-    unchecked(specified('9.8')),
-    'If requested: the certificate (specification, 9.8) without `envelope`, `proposal_id` and `request_index`, which the caller must add.',
-  ),
-  certified: added('0.2.0', z.array(whole), 'Only with `certificate`: the indexes of the requests that were decided.'),
-  byzantine_detected: added('0.2.0', texts, 'Only with `certificate`: the members against which evidence is stored.'),
+  certificate: unchecked(specified('9.8'))
+    .exactOptional()
+    .describe(
+      'If requested: the certificate (specification, 9.8) without `envelope`, `proposal_id` and `request_index`, which the caller must add.',
+    ),
+  certified: z
+    .array(whole)
+    .exactOptional()
+    .describe('Only with `certificate`: the indexes of the requests that were decided.'),
+  byzantine_detected: texts
+    .exactOptional()
+    .describe('Only with `certificate`: the members against which evidence is stored.'),
 });
 
 const timer = z.object({

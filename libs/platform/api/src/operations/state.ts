@@ -223,12 +223,11 @@ export const STATE = topic('Shared state', ['member'], {
       changes: z.array(change),
       epoch: attested.epoch.exactOptional(),
       attestations: attested.attestations.exactOptional(),
-      holders: added(
-        '0.3.0',
-        z.array(z.object({ lease: whole, fence: whole })),
-        'Only with `lease`: the current holders of the lock. This field is not signed.',
-      ),
-      queued: added('0.3.0', yesNo, "Only with `lease`: whether the lease is still in the lock's queue."),
+      holders: z
+        .array(z.object({ lease: whole, fence: whole }))
+        .exactOptional()
+        .describe('Only with `lease`: the current holders of the lock. This field is not signed.'),
+      queued: yesNo.exactOptional().describe("Only with `lease`: whether the lease is still in the lock's queue."),
     }),
     errors: ['NOT_PERMITTED', 'COMPACTED', 'FUTURE_REVISION', 'NOT_ATTESTED', 'NOT_SUPPORTED', 'POOL_FULL', 'LEAVING'],
     waits: true,
@@ -305,11 +304,10 @@ export const STATE = topic('Shared state', ['member'], {
     }),
     example: { name: 'deploy', lease: 999_999 },
     answer: atRevision({
-      lease: added(
-        '0.3.0',
-        whole.nullable(),
-        'Only with `call_id`: the new lease. Null if `queue` is false and the lock is held.',
-      ),
+      lease: whole
+        .nullable()
+        .exactOptional()
+        .describe('Only with `call_id`: the new lease. Null if `queue` is false and the lock is held.'),
       fence: whole
         .nullable()
         .describe(
@@ -411,7 +409,7 @@ export const STATE = topic('Shared state', ['member'], {
         z.object({
           prefix: text,
           writers: texts,
-          readers: added('0.4.0', texts, 'The restricted clients that may read besides the writers, if any.'),
+          readers: texts.exactOptional().describe('The restricted clients that may read besides the writers, if any.'),
         }),
       ),
     }),

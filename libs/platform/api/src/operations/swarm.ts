@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import {
-  added,
   base64url,
   certified,
   digest,
@@ -53,67 +52,49 @@ const common = {
   total_nodes: whole,
   byzantine_threshold: whole.describe('f, the number of Byzantine members that the swarm tolerates.'),
   epoch: whole,
-  operator_threshold: added(
-    '0.3.0',
-    whole,
-    'The number of operators that must approve a change. Absent before protocol 3.',
-  ),
+  operator_threshold: whole
+    .exactOptional()
+    .describe('The number of operators that must approve a change. Absent before protocol 3.'),
   epoch_ends_at: whole
     .nullable()
     .describe('The last sequence of the current epoch. Null until a membership change is decided.'),
-  problems: added(
-    '0.3.0',
-    z.array(z.object({ code: openEnum(PROBLEM_CODES), message: text })),
-    'The conditions that stop the responding member or its peers from working, or soon will.',
-  ),
+  problems: z
+    .array(z.object({ code: openEnum(PROBLEM_CODES), message: text }))
+    .describe('The conditions that stop the responding member or its peers from working, or soon will.'),
 };
 const member = {
   node_id: text,
   is_leader: yesNo,
   isolated: yesNo.describe('True if the swarm has isolated the member as Byzantine. Its signatures then do not count.'),
-  not_voting_because: added('0.2.0', text.nullable(), 'Why the member does not vote. Null if it votes.'),
+  not_voting_because: text.nullable().describe('Why the member does not vote. Null if it votes.'),
 };
 
 const health = z.object({
   ...common,
   ...member,
-  swarm_id: added('0.3.0', digest, "The hash of this member's genesis."),
+  swarm_id: digest.describe("The hash of this member's genesis."),
   current_phase: text,
   leader_node: text,
   byzantine_nodes: texts,
   out_of_reach: texts.describe('The members with which this member cannot exchange messages.'),
   votes: yesNo.describe('False if the member table does not list this node with its key, or marks it as isolated.'),
   reputation_score: ratio.nullable().describe("This member's reputation. Null if the node is not a member."),
-  broker_problem: added(
-    '0.3.0',
-    text.nullable(),
-    'Why the member lacks required subscriptions at the broker. Null if it has all of them.',
-  ),
+  broker_problem: text
+    .nullable()
+    .describe('Why the member lacks required subscriptions at the broker. Null if it has all of them.'),
   total_decisions: whole,
   consensus_history_size: whole.describe('The number of decisions that this member can look up.'),
   protocol: whole.describe("The newest protocol that this member's software supports."),
-  public_keys: added(
-    '0.6.0',
-    z.array(base64url),
-    'The signing keys that this node can use: its own, and the next one.',
-  ),
-  release: added('0.6.0', text, "The version of this member's software."),
-  clock: added('0.2.0', whole, "The system clock of the member's machine, in milliseconds since 1970."),
-  time: added(
-    '0.2.0',
-    whole,
+  public_keys: z.array(base64url).describe('The signing keys that this node can use: its own, and the next one.'),
+  release: text.describe("The version of this member's software."),
+  clock: whole.describe("The system clock of the member's machine, in milliseconds since 1970."),
+  time: whole.describe(
     'The current time from which this member computes request deadlines: the later of its clock and log time, in milliseconds since 1970 (specification, 6.3).',
   ),
-  time_decided_in: added(
-    '0.2.0',
-    text.nullable(),
-    'The id of a decided proposal whose certificate proves the log time.',
-  ),
-  oldest_waiting_ms: added('0.5.0', whole, 'How long the oldest request has waited at this member. 0 if none waits.'),
-  clients: added('0.3.0', whole, 'The number of records in the client table.'),
-  clients_max: added(
-    '0.3.0',
-    whole,
+  time_decided_in: text.nullable().describe('The id of a decided proposal whose certificate proves the log time.'),
+  oldest_waiting_ms: whole.describe('How long the oldest request has waited at this member. 0 if none waits.'),
+  clients: whole.describe('The number of records in the client table.'),
+  clients_max: whole.describe(
     'The capacity of the client table. When the table is full, new clients are rejected and `status` is `degraded`.',
   ),
 });
@@ -176,11 +157,12 @@ const clusterStatus = z.object({
     one_way: links.describe('The links in `links_down` whose opposite direction works.'),
   }),
   node_statuses: z.array(nodeStatus),
-  observers: added(
-    '0.6.0',
-    z.array(z.object({ node_id: text, capabilities: texts, proposal_id: text })),
-    'The 32 nodes that last joined without a key. They have no vote, and no other field counts them. Absent for a restricted client.',
-  ),
+  observers: z
+    .array(z.object({ node_id: text, capabilities: texts, proposal_id: text }))
+    .exactOptional()
+    .describe(
+      'The 32 nodes that last joined without a key. They have no vote, and no other field counts them. Absent for a restricted client.',
+    ),
   current_leader: text,
   view_changes_count: whole.describe(
     'The number of view changes in this epoch. With HotStuff, the number of failed views, without the planned ends of terms.',
@@ -196,13 +178,14 @@ const clusterStatus = z.object({
     .describe(
       "The fraction of this member's last 100 sequences that were decided on the fast path. Null before the first sequence, and in an epoch without the fast path.",
     ),
-  disk: added('0.4.0', disk, 'The disk use of the responding member.'),
-  memory: added('0.5.0', memory, 'The memory of the responding member.'),
-  ticket_room: added(
-    '0.5.0',
-    ticketRoom.nullable(),
-    'The limit, share or quota that tickets fill first. Null if no ticket has run. Absent for a restricted client.',
-  ),
+  disk: disk.describe('The disk use of the responding member.'),
+  memory: memory.describe('The memory of the responding member.'),
+  ticket_room: ticketRoom
+    .nullable()
+    .exactOptional()
+    .describe(
+      'The limit, share or quota that tickets fill first. Null if no ticket has run. Absent for a restricted client.',
+    ),
   oldest_waiting: text.nullable().describe('The id of the proposal that has waited longest at this member.'),
 });
 
