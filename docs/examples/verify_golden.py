@@ -14,7 +14,7 @@ LIBS = pathlib.Path(__file__).resolve().parents[2] / "libs"
 KINDS = "prePrepare prepare commit checkpoint viewChange newView status fetch batch decided requests epochChange snapshot chunk proposal vote timeout syncInfo stable".split()
 CATEGORIES = "general model_update strategy_change resource_allocation safety_critical configuration system swarm_key ballot ballot_key log_head state".split()
 PRIORITIES = "low normal high critical".split()
-read = lambda library: {path.stem: json.loads(path.read_text()) for path in sorted((LIBS / library / "golden").glob("*.json"))}
+read = lambda library: {path.stem: json.loads(path.read_bytes()) for path in sorted((LIBS / library / "golden").glob("*.json"))}
 golden = read("core/protocol") | read("sdk/client") | read("monitoring/guards")
 
 # Specification 0.1 to 0.3: notation, hashing and Merkle trees
@@ -354,9 +354,9 @@ def expected(name, f, g):
     if name == "log":
         return log(f)
     if name == "ballot":
-        return {}, ballot.check_record(f, genesis, TABLE_HASH, SWARM_ID, H)
+        return {}, ballot.check_record(f, genesis, TABLE_HASH, SWARM_ID)
     if name == "ballot-open":
-        return {}, ballot.check_open_record(f, TABLE_HASH, SWARM_ID, H)
+        return {}, ballot.check_open_record(f, TABLE_HASH, SWARM_ID)
     if name == "decision-operators":
         return decision(f, "epochs-operators")
     if name in ("epochs-fast", "epochs-operators"):

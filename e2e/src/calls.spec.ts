@@ -12,11 +12,11 @@ import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 
 const PYTHON = `
-import json, sys, concordat
+import json, sys, concordat_client
 try:
-    answer = concordat.Swarm(sys.argv[1], unverified=True).call(sys.argv[2], **json.loads(sys.argv[3]))
+    answer = concordat_client.Swarm(sys.argv[1], unverified=True).call(sys.argv[2], **json.loads(sys.argv[3]))
     print(json.dumps({"answer": answer}))
-except concordat.SwarmError as refused:
+except concordat_client.SwarmError as refused:
     print(json.dumps({"code": refused.code}))
 `;
 
@@ -80,7 +80,7 @@ describe('API operations through the TypeScript and Python clients', () => {
 
   async function inPython(server: string, name: string, request: object): Promise<Outcome> {
     const args = ['-B', '-c', PYTHON, server, name, JSON.stringify(request)];
-    const { stdout } = await promisify(execFile)(python, args, { cwd: join(ROOT, 'docs/examples') });
+    const { stdout } = await promisify(execFile)(python, args, { cwd: join(ROOT, 'clients/python') });
     // Remove the two fields that the Python client adds next to each value.
     return JSON.parse(stdout, (key, value: unknown) =>
       /^value_(text|is_exact)$/.test(key) ? undefined : value,

@@ -100,21 +100,16 @@ describe('clients of a running swarm', () => {
     });
   });
 
-  it('get a value decided with the Python example script', async () => {
-    const script = join(ROOT, 'docs/examples/concordat.py');
-    const { stdout } = await run('python3', [
-      script,
-      urls()[0] ?? '',
-      join(swarm.folder, 'genesis.json'),
-      '{"from":"Python","é":[1]}',
-    ]);
+  it('get a value decided with the command of the Python client', async () => {
+    const args = ['decide', urls()[0] ?? '', join(swarm.folder, 'genesis.json'), '{"from":"Python","é":[1]}'];
+    const { stdout } = await run('python3', ['-m', 'concordat_client', ...args], { cwd: join(ROOT, 'clients/python') });
     expect(stdout).toMatch(/^[\w-]{43}:\d+: \{"from":"Python","é":\[1\]\}\n$/);
   });
 
   it('get decisions from forked Python processes, and ignore http_proxy when they connect to a member on localhost', async () => {
     const environment = {
       ...process.env,
-      PYTHONPATH: join(ROOT, 'docs/examples'),
+      PYTHONPATH: join(ROOT, 'clients/python'),
       http_proxy: `http://127.0.0.1:${String(await freePort())}`,
       no_proxy: '',
     };

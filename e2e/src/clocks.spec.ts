@@ -1,26 +1,22 @@
-import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { join } from 'node:path';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { until } from '@concordat/until';
+import { printed } from './testing/python-package';
 import { ROOT, Swarm } from './testing/swarm';
 
-const run = promisify(execFile);
 const HOUR_MS = 3_600_000;
-const IN_PYTHON = join(ROOT, 'docs/examples/concordat.py');
 /** A Python program that proposes with a clock three hours ahead, and prints the resulting error. */
 const AHEAD_IN_PYTHON = `
 import json, sys, time
-sys.path.insert(0, sys.argv[1])
-import concordat
+from concordat_client import Swarm, SwarmError
 right = time.time
 time.time = lambda: right() + 3 * 3600
 try:
-    concordat.Swarm(sys.argv[2], genesis=json.load(open(sys.argv[3]))).decide("ahead")
-except concordat.SwarmError as refused:
+    Swarm(sys.argv[1], genesis=json.load(open(sys.argv[2]))).decide("ahead")
+except SwarmError as refused:
     print(refused)
 `;
 
@@ -66,7 +62,9 @@ describe('clock skew', () => {
 
   it("a proposal is decided if the client's clock is behind the members' time, but rejected if it is three hours ahead", async () => {
     const [server, genesis] = [swarm.member(0).url, join(swarm.folder, 'genesis.json')];
-    expect((await run('python3', [IN_PYTHON, server, genesis, '"behind"'])).stdout).toMatch(/: "behind"\n$/);
+    expect(await printed('python3', '-m', 'concordat_client', 'decide', server, genesis, '"behind"')).toMatch(
+      /: "behind"\n$/,
+    );
     const told = /clock is \d+ s ahead of the members': correct it/;
     const clock = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 3 * HOUR_MS);
     try {
@@ -74,8 +72,7 @@ describe('clock skew', () => {
     } finally {
       clock.mockRestore();
     }
-    const ahead = ['-c', AHEAD_IN_PYTHON, dirname(IN_PYTHON), server, genesis];
-    expect((await run('python3', ahead)).stdout).toMatch(told);
+    expect(await printed('python3', '-c', AHEAD_IN_PYTHON, server, genesis)).toMatch(told);
     expect((await agent.decide('after its clock was set right')).value).toBe('after its clock was set right');
   });
 

@@ -12,7 +12,7 @@ const run = promisify(execFile);
  * Runs a Python program that can import the client, with `given` as its arguments. Returns its output parsed as JSON.
  */
 async function printed(program: string, ...given: readonly string[]): Promise<unknown> {
-  const environment = { ...process.env, PYTHONPATH: join(ROOT, 'docs/examples'), PYTHONDONTWRITEBYTECODE: '1' };
+  const environment = { ...process.env, PYTHONPATH: join(ROOT, 'clients/python'), PYTHONDONTWRITEBYTECODE: '1' };
   const { stdout } = await run('python3', ['-c', `import json, sys, time\n${program}`, ...given], { env: environment });
   return JSON.parse(stdout);
 }
@@ -20,7 +20,6 @@ async function printed(program: string, ...given: readonly string[]): Promise<un
 describe('the Python client', () => {
   it('recognizes a long unterminated string as invalid JSON without quadratic work', async () => {
     const program = `
-import concordat
 from concordat_client.values import opened
 data = b'"' + 200_000 * b'\\\\"'
 before = time.process_time()
@@ -46,7 +45,7 @@ print(json.dumps([text, time.process_time() - before]))
     afterAll(() => server.close());
 
     const program = `
-from concordat import Swarm
+from concordat_client import Swarm
 try:
     print(json.dumps(Swarm(sys.argv[1], token=sys.argv[2], unverified=True).status()))
 except Exception as error:

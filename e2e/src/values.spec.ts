@@ -40,7 +40,7 @@ const ALL = `[${TEXTS.join(' , ')}]`;
 const IN_PYTHON = `
 import json, sys
 sys.path.insert(0, sys.argv[1])
-from concordat import JsonText, Swarm
+from concordat_client import JsonText, Swarm
 texts, last = json.loads(sys.argv[4]), int(sys.argv[5])
 trusting = dict(genesis=json.load(open(sys.argv[3])))
 told = lambda value: [value["value_text"], value["value_is_exact"]]
@@ -159,7 +159,7 @@ describe('the exact JSON text of a value', () => {
     const { executed } = JSON.parse(await read('decisions?after=9007199254740991')) as { readonly executed: number };
     const trusted = join(swarm.folder, 'genesis.json');
     writeFileSync(trusted, JSON.stringify(genesis));
-    const told = [join(ROOT, 'docs/examples'), swarm.member(3).url, trusted, JSON.stringify(TEXTS), String(executed)];
+    const told = [join(ROOT, 'clients/python'), swarm.member(3).url, trusted, JSON.stringify(TEXTS), String(executed)];
     const { stdout } = await run('python3', ['-c', IN_PYTHON, ...told]);
     const [decided, watched] = JSON.parse(stdout) as InPython;
     expect(Object.values(decided)).toEqual([...VALUES, ...VALUES].map(([text, , isExact]) => [text, isExact]));

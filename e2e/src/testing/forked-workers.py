@@ -1,7 +1,7 @@
 """Forks after creating the client, as preforking servers do. Usage: forked-workers.py SERVER GENESIS"""
 import json, os, sys
 
-from concordat import Swarm
+from concordat_client import Swarm
 
 swarm = Swarm(sys.argv[1], genesis=json.load(open(sys.argv[2])))
 decided = [swarm.decide("first")["decided_value"]]
