@@ -351,18 +351,35 @@ export function ensurePython() {
 }
 
 /**
- * Returns a Python that has mypy, ruff and the client's packages. Prefers conda-forge's build of the oldest
- * supported version, and falls back to the PATH. Throws a SetupError if none is available.
+ * Returns two Pythons for the client's unit tests: the oldest supported version, and one with the latest releases of
+ * the client's packages. Without conda-forge, each is the one of `ensurePython`.
+ *
+ * @returns {{ oldest: string, latest: string }}
+ */
+export function ensureTestPythons() {
+  const ensure = (name, packages) => {
+    const folder = ensureFromConda(name, packages);
+    return folder ? join(folder, 'bin', 'python') : ensurePython();
+  };
+  return {
+    oldest: ensure('python-oldest', ['python=3.9', 'cryptography=45.0.6', 'websockets=15.0.1']),
+    latest: ensure('python-latest', ['python=3.12', 'cryptography=50.0.2', 'websockets=17.2']),
+  };
+}
+
+/**
+ * Returns a Python that has mypy, ruff and the client's packages. Prefers conda-forge's builds, and falls back to the
+ * PATH. Throws a SetupError if none is available.
  *
  * @returns {string}
  */
 export function ensurePythonTools() {
-  const folder = ensureFromConda('python-checks', [
-    'python=3.9',
-    'mypy=1.17.1',
+  const folder = ensureFromConda('python-lint', [
+    'python=3.11',
+    'mypy=2.3.0',
     'ruff=0.16.9',
-    'cryptography=45.0.6',
-    'websockets=15.0.1',
+    'cryptography=50.0.2',
+    'websockets=16.0',
   ]);
   if (folder) return join(folder, 'bin', 'python');
   if (spawnSync('python3', ['-c', 'import mypy, ruff, cryptography, websockets']).status === 0) return 'python3';

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { ensuredPythonTools } from './testing/ensured';
+import { ensuredTestPythons } from './testing/ensured';
 import { printed } from './testing/python-package';
 import { sharedSwarm, type SwarmAccess } from './testing/shared-swarm';
 import { ROOT } from './testing/swarm';
 
-it('the unit tests of the Python package pass', async () => {
-  const output = await printed(ensuredPythonTools(), '-m', 'unittest', 'discover', '-s', 'tests', '-t', '.');
+it.each(['oldest', 'latest'] as const)('the Python unit tests pass with the %s tested versions', async (versions) => {
+  const output = await printed(ensuredTestPythons()[versions], '-m', 'unittest', 'discover', '-s', 'tests', '-t', '.');
   expect(output).toMatch(/Ran [1-9]\d* tests.*\s+OK\n/);
 });
 

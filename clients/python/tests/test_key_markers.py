@@ -42,7 +42,7 @@ class ForgetfulMember(Executor):
         self.known: dict[int, Any] = {}
 
     def answer(self, call: Call) -> Any:
-        request = call.values[0] if call.envelope else {"op": ""}
+        request: dict[str, Any] = call.values[0] if call.envelope else {"op": ""}
         if request["op"] == "get_ticket":
             known = self.known.get(request["ticket"])
             return results(call, {"ticket": known} if known else {"error": "UNKNOWN_TICKET", "message": "no"})

@@ -126,7 +126,7 @@ class TicketRequests(TwoMembers):
 
     def test_an_invalid_field_is_rejected_by_name_before_sending(self) -> None:
         tickets: Any = self.swarm().tickets
-        for field, call, given in [
+        cases: list[tuple[str, Any, dict[str, Any]]] = [
             ("kind", tickets.request, {"kind": "pay now", "key": "k", "arguments": 1}),
             ("key", tickets.request, {"kind": "pay", "key": 17, "arguments": 1}),
             ("life", tickets.request, {"kind": "pay", "key": "k", "arguments": 1, "life": float("inf")}),
@@ -143,7 +143,8 @@ class TicketRequests(TwoMembers):
             ("result", tickets.finish, {"ticket": 5, "outcome": "done", "result": {}}),
             ("terms", tickets.set_policy, {"terms": {"op": "halt"}}),
             ("version", tickets.policy, {"name": "pay", "version": 0}),
-        ]:
+        ]
+        for field, call, given in cases:
             with self.subTest(given), self.assertRaisesRegex(StateError, f"^INVALID_FIELD: {field}: "):
                 call(**given)
         self.assertEqual(self.first.calls, [])

@@ -25,6 +25,10 @@ function ensured(name: string, file = 'ensure.mjs'): unknown {
 /** Finds or installs a Python with the packages that the examples need. Throws if that fails. */
 export const ensuredPython = (): Pick<Python, 'command'> => ({ command: ensured('ensurePython') as string });
 
+/** Returns the commands of the Pythons for the client's unit tests. Throws if none can be found or installed. */
+export const ensuredTestPythons = (): Record<'oldest' | 'latest', string> =>
+  ensured('ensureTestPythons') as Record<'oldest' | 'latest', string>;
+
 /** Returns the command of a Python with mypy and ruff. Throws if none can be found or installed. */
 export const ensuredPythonTools = (): string => ensured('ensurePythonTools') as string;
 

@@ -7,7 +7,6 @@ import decimal
 import json
 import re
 from collections.abc import Mapping
-from typing import cast
 
 from ..encoding import H
 from ..state.canonical import INTEGER_MAX, canonical
@@ -83,7 +82,7 @@ def id_of(ticket: Ticket | int | str, *needed: str) -> int:
             raise refusal("INVALID_FIELD", f"ticket: must be a ticket id such as 17, not {number[:40]!r}")
         number = int(number.strip())
     check_integer("ticket", number, 1)
-    return cast(int, number)
+    return number
 
 
 def check_cost(field: str, cost: object) -> None:
