@@ -56,12 +56,18 @@ export const CALLS = [
   {
     name: 'nonce-on-hearsay',
     section: '7.3',
-    rule: "An operator does not sign a change again with a higher nonce because of one member's response.",
-    patches: [patch('tooling/change-requester', 'this.genesis.local === true', 'highest > 0')],
+    rule: "Members' keys do not sign a change again with a higher nonce because of one member's response.",
+    patches: [
+      patch(
+        'tooling/quorum-request',
+        'if (highest === undefined) throw refusal;',
+        'if (highest === undefined) throw refusal; if (highest > 0) return requestAsQuorum(checked, { ...settings, nonceAbove: highest });',
+      ),
+    ],
     killers: [
       test(
         'cli/commands/membership/membership',
-        "are rejected if the operator's last nonce is a future timestamp, and succeed once --nonce-above selects a higher nonce",
+        "are rejected if the members' last nonce is a future timestamp, and succeed once --nonce-above selects a higher nonce",
       ),
     ],
   },
