@@ -71,4 +71,11 @@ export const CALLS = [
       ),
     ],
   },
+  {
+    name: 'client-writes-in-unserved-protocol',
+    section: '14',
+    rule: 'A client sends no write in an epoch whose protocol is not served.',
+    patches: [patch('client/swarm/served-protocol', 'isServed(this.parts.proofs.epochs.newest.table)', 'true')],
+    killers: [test('client/swarm/served-protocol')],
+  },
 ];
