@@ -46,10 +46,10 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
     const next = (party: Party): Party => parties[(parties.indexOf(party) + 1) % parties.length]!;
 
     /** Runs a command that needs the threshold at one party, and has two others approve its change. */
-    async function change(party: Party, command: string): Promise<void> {
+    async function change(party: Party, command: string, approval = 'operator change approve'): Promise<void> {
       const begun = await party.attempt(`${command} --json`);
       expect(begun).toMatchObject({ exitCode: PENDING });
-      const approve = `concordat change approve ${/[0-9a-f]{64}/.exec(begun.out + begun.err)![0]}`;
+      const approve = `concordat ${approval} ${/[0-9a-f]{64}/.exec(begun.out + begun.err)![0]}`;
       expect(await next(party).attempt(approve)).toMatchObject({ exitCode: PENDING });
       await next(next(party)).run(approve);
     }
@@ -83,7 +83,7 @@ describe.each(RELEASES.filter(({ protocol }) => protocol === 3))(
       for (const party of parties) party.start('concordat run');
       await Promise.all(parties.map(serving));
       await alpha.run(`concordat state put stored '${STORED}'`);
-      await change(alpha, `concordat state limits --keys ${KEYS_MAX}`);
+      await change(alpha, `concordat state limits --keys ${KEYS_MAX}`, 'change approve');
     });
     afterAll(async () => {
       await Promise.all(parties.map((party) => party.stop()));

@@ -22,6 +22,16 @@ export const { Swarm, Postgres } = await loadSources(ROOT, 'recorder-processes',
 /** The members store almost the same bytes, which only a window that spans the whole archive can find. */
 const COMPRESSION = { params: { [constants.ZSTD_c_compressionLevel]: 19, [constants.ZSTD_c_windowLog]: 26 } };
 
+/**
+ * Runs `action`, and then disposes of the resources that it has put on the stack.
+ *
+ * @param {(cleanup: AsyncDisposableStack) => Promise<void>} action
+ */
+export async function withCleanup(action) {
+  const cleanup = new globalThis.AsyncDisposableStack();
+  await action(cleanup).finally(() => cleanup.disposeAsync());
+}
+
 /** A swarm of four members with default settings, which releases run, and which is then saved as one archive. */
 export class ArchivedSwarm {
   /** What the members and the stores have acknowledged. `AcknowledgedData` in e2e/src/testing describes the fields. */
@@ -88,13 +98,15 @@ export class ArchivedSwarm {
     });
   }
 
-  /** Kills all members with SIGKILL, and notes the last status of the first one. */
+  /** Kills all members with SIGKILL, and notes the last status and time of the first one. */
   async kill() {
-    const status = await this.status();
+    const response = await fetch(`${this.urls[0]}/api/v1/cluster/status`);
+    const status = await response.json();
+    const time = new Date(response.headers.get('date')).toISOString();
     await Promise.all(this.swarm.members.map((member) => member.end('SIGKILL')));
     const { swarm_id, executed_sequence, stable_sequence, node_statuses: members } = status;
     const protocols = members.map(({ protocol = 1 }) => protocol);
-    this.lastStatus = { time: new Date().toISOString(), swarm_id, executed_sequence, stable_sequence, protocols };
+    this.lastStatus = { time, swarm_id, executed_sequence, stable_sequence, protocols };
   }
 
   /** Writes the directory of the killed swarm to a compressed tar file. @param {string} file */

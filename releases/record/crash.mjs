@@ -6,7 +6,7 @@ import pg from 'pg';
 import { ensurePostgres } from '../../scripts/ensure.mjs';
 import { until } from '../../tools/testing/until.mjs';
 import { Agents } from './agents.mjs';
-import { ArchivedSwarm, Postgres } from './archived-swarm.mjs';
+import { ArchivedSwarm, Postgres, withCleanup } from './archived-swarm.mjs';
 
 /** @import { Release } from './archived-swarm.mjs' */
 
@@ -103,16 +103,18 @@ function dump(url) {
  * @param {string} file
  */
 export async function recordCrash(release, engine, file) {
-  await using cleanup = new AsyncDisposableStack();
-  const swarm = cleanup.adopt(await ArchivedSwarm.found(release, engine), (founded) => founded.remove());
-  const database = release.protocol >= 3 ? cleanup.adopt(await Postgres.start(), (server) => server.stop()) : undefined;
-  const pool = database && cleanup.adopt(new pg.Pool({ connectionString: database.url }), (opened) => opened.end());
-  await pool?.query('CREATE TABLE payments (invoice text)');
-  const agents =
-    release.protocol >= 2 ? cleanup.adopt(await Agents.connect(swarm, pool), (all) => all.close()) : undefined;
-  await agents?.setPolicy();
-  await agents?.writeAll('checkpoint');
-  await (agents === undefined ? crashAfterTail(swarm, () => swarm.decide('tail')) : crashDuringPayments(agents));
-  if (database !== undefined) writeFileSync(join(swarm.folder, 'tickets.sql'), dump(database.url));
-  swarm.save(file);
+  await withCleanup(async (cleanup) => {
+    const swarm = cleanup.adopt(await ArchivedSwarm.found(release, engine), (founded) => founded.remove());
+    const database =
+      release.protocol >= 3 ? cleanup.adopt(await Postgres.start(), (server) => server.stop()) : undefined;
+    const pool = database && cleanup.adopt(new pg.Pool({ connectionString: database.url }), (opened) => opened.end());
+    await pool?.query('CREATE TABLE payments (invoice text)');
+    const agents =
+      release.protocol >= 2 ? cleanup.adopt(await Agents.connect(swarm, pool), (all) => all.close()) : undefined;
+    await agents?.setPolicy();
+    await agents?.writeAll('checkpoint');
+    await (agents === undefined ? crashAfterTail(swarm, () => swarm.decide('tail')) : crashDuringPayments(agents));
+    if (database !== undefined) writeFileSync(join(swarm.folder, 'tickets.sql'), dump(database.url));
+    swarm.save(file);
+  });
 }
