@@ -280,7 +280,7 @@ const isFixed = (node) => /^(?!PROTOCOL_VERSION$)[1-9A-Z][\dA-Z_]*$/.test(nameOf
  */
 const NO_PROTOCOL_COMPARISON = {
   create(context) {
-    const message = 'Call supports(protocol, feature). A new feature needs its own row in FIRST_PROTOCOL.';
+    const message = 'Call supports(protocol, feature). A new feature needs its own row in NEW_FEATURES.';
     const check = (node, operands) => {
       const readsTable = operands.some((operand) => operand.object?.name === 'FIRST_PROTOCOL');
       if (readsTable || (operands.some(isProtocol) && operands.some(isFixed))) context.report({ node, message });
@@ -290,6 +290,32 @@ const NO_PROTOCOL_COMPARISON = {
       'SwitchCase[test]': (node) => check(node, [node.parent.discriminant, node.test]),
     };
   },
+};
+
+/** The code that may know the rules of protocols that are no longer served (ADR 26). */
+const OLD_RULES = [
+  // Execution.
+  'libs/core/consensus/src/{ledger,membership/membership}.ts',
+  'libs/features/{modules,shared-state}/src/**',
+  // Decoding and verification. A member admits only envelopes that are valid in a batch.
+  'libs/core/protocol/src/**',
+  'libs/core/consensus/src/member/admission.ts',
+  'libs/sdk/client/src/decisions/placed-request.ts',
+  'apps/memory-logger/src/log/ticket-position.ts',
+  // Without the old ticket keys, an action would run twice.
+  'libs/sdk/client/src/old-keys/**',
+  // The simulator tests the execution of old logs, and the generator copies the table for Python.
+  'libs/testing/simulator/src/**',
+  'libs/platform/api/src/reference/generated.ts',
+];
+const NO_OLD_RULES = {
+  create: (context) => ({
+    'Identifier[name=/^(hadFeature|FIRST_PROTOCOL)$/]': (node) =>
+      context.report({
+        node,
+        message: 'Every served protocol has the old features. Only execution, decoding and verification may ask.',
+      }),
+  }),
 };
 
 const NO_DIRECT_OUTPUT = {
@@ -366,6 +392,12 @@ export default defineConfig(
     ignores: [...SPECS, 'libs/core/protocol/src/{protocol-version,epochs/epoch-table-json}.ts'],
     plugins: { concordat: { rules: { 'no-protocol-comparison': NO_PROTOCOL_COMPARISON } } },
     rules: { 'concordat/no-protocol-comparison': 'error' },
+  },
+  {
+    files: ['{apps,libs}/**/*.{ts,tsx}'],
+    ignores: [...SPECS, ...OLD_RULES],
+    plugins: { protocols: { rules: { 'no-old-rules': NO_OLD_RULES } } },
+    rules: { 'protocols/no-old-rules': 'error' },
   },
   layerRule(['*'], []),
   MEMBER_LAYERS.map((folders, layer) => layerRule(folders, MEMBER_LAYERS.slice(0, layer).flat())),

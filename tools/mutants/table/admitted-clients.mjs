@@ -216,6 +216,6 @@ export const ADMITTED_CLIENTS = [
     'drop-hidden-from-reads': [MACHINE, 'this.lastOtherChange, this.tickets.lastDeletion', 'this.lastOtherChange'],
   }),
   ...killedBy(RETENTION, 'drops no ticket in protocol 3', {
-    'drop-in-protocol-3': [MACHINE, "if (!supports(this.basis.committee.table, 'expiryBeforeWrites')) return;", ''],
+    'drop-in-protocol-3': [MACHINE, "if (!hadFeature(this.basis.committee.table, 'expiryBeforeWrites')) return;", ''],
   }),
 ];

@@ -50,7 +50,7 @@ export const APPLICATION_REPAIRS = [
     patches: [
       patch(
         'shared-state/applications/app-deployments',
-        "supports(this.runtime.basis().committee.table, 'appRepairs')",
+        "hadFeature(this.runtime.basis().committee.table, 'appRepairs')",
         'true',
       ),
     ],

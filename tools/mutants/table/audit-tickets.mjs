@@ -25,7 +25,7 @@ export const AUDIT_TICKETS = [
     name: 'access-history-before-upgrade',
     section: '12',
     rule: 'The history has audited requests only from protocol 5 on.',
-    patches: [patch('shared-state/access-history', " || !supports(committee.table, 'accessHistory')", '')],
+    patches: [patch('shared-state/access-history', " || !hadFeature(committee.table, 'accessHistory')", '')],
     killers: [test('shared-state/access-history')],
   },
   {
@@ -231,7 +231,7 @@ export const AUDIT_TICKETS = [
     name: 'ticket-times-before-upgrade',
     section: '15',
     rule: 'A ticket has the times of its votes and end only from protocol 6 on.',
-    patches: [patch('shared-state/tickets/lifecycle', "supports(this.parts.committee.table, 'ticketTimes')", 'true')],
+    patches: [patch('shared-state/tickets/lifecycle', "hadFeature(this.parts.committee.table, 'ticketTimes')", 'true')],
     killers: [test('shared-state/tickets/times')],
   },
   {

@@ -35,7 +35,7 @@ export const DELEGATED_PROPOSALS = [
     'verified-for-each-request': [CALLERS, 'this.lastProposals?.id === envelope.id', 'false'],
   }),
   ...killedBy(LEDGER, 'a delegation has no effect before protocol 6', {
-    'in-older-protocol': [CALLERS, " || !supports(this.basis.committee.table, 'delegatedProposals')", ''],
+    'in-older-protocol': [CALLERS, " || !hadFeature(this.basis.committee.table, 'delegatedProposals')", ''],
   }),
   ...killedBy(FORMAT, 'metadata is no delegation if its request names no proposer', {
     'by-foreign-metadata': [FORMAT, "proposer === '' || ", ''],

@@ -13,7 +13,7 @@ const mutant = (name, rule, [file, find, replace]) => ({
 export const FAILURES = [
   mutant('reasons-signed-in-protocol-3', 'Members sign sentences until the swarm uses protocol 4.', [
     'shared-state',
-    "supports(this.basis.committee.table, 'failureReasons')",
+    "hadFeature(this.basis.committee.table, 'failureReasons')",
     'true',
   ]),
   mutant('work-limit-counts-unsigned-form', 'The work limit counts a failure in the form that the protocol signs.', [

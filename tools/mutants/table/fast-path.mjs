@@ -144,7 +144,7 @@ export const FAST_PATH = [
     name: 'fast-path-in-protocol-1',
     section: '3',
     rule: 'Only epochs of protocol 2 and later have the fast path.',
-    patches: [patch('protocol/epochs/committee', " && supports(table, 'fastPath')", '')],
+    patches: [patch('protocol/epochs/committee', " && hadFeature(table, 'fastPath')", '')],
     killers: [seeds(10, ['certificate'])],
   },
   {

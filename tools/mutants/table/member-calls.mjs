@@ -95,7 +95,7 @@ export const MEMBER_CALLS = [
     name: 'signatures-limited-early',
     section: '9.13',
     rule: 'The limits on signatures need protocol 5.',
-    patches: [patch('consensus/ledger', " || !supports(this.table, 'signatureLimits')", '')],
+    patches: [patch('consensus/ledger', " || !hadFeature(this.table, 'signatureLimits')", '')],
     killers: [test(LIMITS)],
   },
 ];

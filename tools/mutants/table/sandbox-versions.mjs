@@ -57,7 +57,7 @@ export const SANDBOX_VERSIONS = [
     name: 'sandbox-large-request-in-protocol-4',
     section: '19.4',
     rule: 'Members of protocol 4 decode no request above 192 KiB.',
-    patches: [patch('protocol/limits', "supports(table, 'largeCode')", 'true')],
+    patches: [patch('protocol/limits', "hadFeature(table, 'largeCode')", 'true')],
     killers: [test('protocol/log/shared-state')],
   },
   {

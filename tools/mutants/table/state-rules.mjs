@@ -193,7 +193,7 @@ export const STATE_RULES = [
     patches: [
       patch(
         'protocol/messages/validity',
-        "isAboutState(envelope) && !supports(context.committee.table, 'sharedState')",
+        "isAboutState(envelope) && !hadFeature(context.committee.table, 'sharedState')",
         'false',
       ),
     ],

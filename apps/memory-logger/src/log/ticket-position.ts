@@ -1,5 +1,5 @@
 import { validateAgainstHeads, readEntry, TICKET_SOURCE, ticketNoteIn } from '@concordat/audit-log';
-import { type Genesis, supports, toHex } from '@concordat/protocol';
+import { type Genesis, hadFeature, toHex } from '@concordat/protocol';
 import { type AuditLogFiles } from '@concordat/storage';
 import { z } from 'zod';
 import { newestFinding } from './newest-finding';
@@ -44,7 +44,7 @@ export async function findRevision(files: AuditLogFiles, of: Source = 'tickets')
  * the feeds start, so that a bookmark of tickets without one of changes can only be from that release.
  */
 export async function initChangesBookmark(files: AuditLogFiles, { table }: Pick<Genesis, 'table'>): Promise<void> {
-  if (supports(table, 'pendingChanges') || (await files.bookmark('changes')) !== undefined) return;
+  if (hadFeature(table, 'pendingChanges') || (await files.bookmark('changes')) !== undefined) return;
   const logged = await findRevision(files, 'changes');
   const isBeforeChanges = logged === 0 && (await files.bookmark('tickets')) !== undefined;
   await rememberRevision(files, isBeforeChanges ? await findRevision(files) : logged, 'changes');

@@ -16,7 +16,7 @@ import {
   Reader,
   reservedClientKeys,
   signerKey as signerKeyOf,
-  supports,
+  hadFeature,
   Writer,
   ZERO_DIGEST,
   type Batch,
@@ -431,7 +431,7 @@ export class Ledger {
     // members, and members would then count different numbers of signatures.
     const isExempt = category === 'system' || this.modules.claimantOf(category)?.machine === this.modules.accessControl;
     if (!isExempt && !this.permits(envelope)) return OUTCOMES.invalid;
-    if (category === 'state' || !supports(this.table, 'signatureLimits'))
+    if (category === 'state' || !hadFeature(this.table, 'signatureLimits'))
       return this.apply(request, envelope, index, gathered);
     const isAccepted = (): boolean => this.apply(request, envelope, index, gathered) === OUTCOMES.decided;
     const verdict = this.verifier.run(envelope, category, isAccepted);

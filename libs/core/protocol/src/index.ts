@@ -113,6 +113,7 @@ export {
 } from './epochs/operators';
 export {
   FIRST_PROTOCOL,
+  hadFeature,
   isServed,
   OLDEST_SERVED_PROTOCOL,
   PROTOCOL_VERSION,

@@ -8,11 +8,11 @@ import { FETCH_ITEMS_MAX, SLOTS_IN_STATUS_MAX, WAITING_IN_STATUS_MAX } from './m
 import { STATE_CHUNK_BYTES } from './messages/state-chunks';
 import { CHUNK_PATH_MAX, HEADER_BYTES, type WireLimits } from './messages/wire-limits';
 import { DEPLOY_REQUEST_BYTES_MAX, STATE_REQUEST_BYTES_MAX } from './log/request';
-import { supports } from './protocol-version';
+import { hadFeature } from './protocol-version';
 
 /** Returns the size of the largest request in the category `state` that members decode (Spec §9.2). */
 export const stateBytesMaxOf = (table: EpochTable): number =>
-  supports(table, 'largeCode') ? DEPLOY_REQUEST_BYTES_MAX : STATE_REQUEST_BYTES_MAX;
+  hadFeature(table, 'largeCode') ? DEPLOY_REQUEST_BYTES_MAX : STATE_REQUEST_BYTES_MAX;
 
 /**
  * Returns the size limits of all messages under a member table (Spec §11). The broker's maximum payload must be at

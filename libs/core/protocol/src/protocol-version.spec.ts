@@ -1,6 +1,6 @@
 import { createEpochTable } from './epochs/genesis';
 import { epoch } from './ids';
-import { FIRST_PROTOCOL, PROTOCOL_VERSION, protocolOf, supports, unknownRules } from './protocol-version';
+import { FIRST_PROTOCOL, PROTOCOL_VERSION, protocolOf, hadFeature, unknownRules } from './protocol-version';
 import { createSwarm } from './testing/swarm';
 
 const [first, ...others] = createSwarm({ n: 4 }).genesis.table.members;
@@ -20,7 +20,7 @@ it('an epoch uses the highest protocol version that all its members support', ()
 
 /** Only add features to the unreleased protocol. Any other change would make members of two releases disagree. */
 const FEATURES_BY_PROTOCOL = {
-  2: ['fastPath', 'leaderFirstRelay', 'sharedState', 'votesAsHeartbeats'],
+  2: ['fastPath', 'sharedState'],
   3: [
     'largeArguments',
     'lockRequest',
@@ -28,7 +28,6 @@ const FEATURES_BY_PROTOCOL = {
     'operatorNames',
     'operatorThreshold',
     'pendingChanges',
-    'quietMode',
     'reservedClientKeys',
     'restoredLogs',
     'snapshotSuccessors',
@@ -37,25 +36,19 @@ const FEATURES_BY_PROTOCOL = {
   4: [
     'admittedClients',
     'applications',
-    'approverKeys',
     'arrayCallChecks',
-    'conditionalPolicies',
     'derivedCosts',
     'expiryBeforeWrites',
     'failureReasons',
     'keepAlives',
-    'passkeys',
-    'readPermissions',
     'stableToolKeys',
   ],
   5: [
     'accessHistory',
     'appRepairs',
-    'budgetRestarts',
     'callerlessKeys',
     'conversationKeys',
     'earlyRefusals',
-    'earlySettlement',
     'equalSearch',
     'idempotencyKeys',
     'keyRecords',
@@ -66,10 +59,8 @@ const FEATURES_BY_PROTOCOL = {
     'ownershipByParty',
     'sandboxVersions',
     'signatureLimits',
-    'voterIndex',
-    'withdrawableInvitations',
   ],
-  6: ['attestationGroups', 'delegatedProposals', 'earlierRejections', 'idleStateDigests', 'longTerms', 'ticketTimes'],
+  6: ['delegatedProposals', 'earlierRejections', 'longTerms', 'ticketTimes'],
   7: ['keptSharedKeys', 'rememberedKeys', 'requiredCosts'],
 };
 
@@ -81,12 +72,12 @@ it('each feature keeps its first protocol', () => {
 });
 
 it('a protocol supports a feature from its first protocol on', () => {
-  expect([0, 3, 4, 5].map((protocol) => supports(protocol, 'keepAlives'))).toEqual([false, false, true, true]);
+  expect([0, 3, 4, 5].map((protocol) => hadFeature(protocol, 'keepAlives'))).toEqual([false, false, true, true]);
 });
 
 it('an epoch supports a feature only if all its members do', () => {
-  expect(supports(known(5, 4, 3, 4), 'keepAlives')).toBe(false);
-  expect(supports(known(5, 4, 4, 4), 'keepAlives')).toBe(true);
+  expect(hadFeature(known(5, 4, 3, 4), 'keepAlives')).toBe(false);
+  expect(hadFeature(known(5, 4, 4, 4), 'keepAlives')).toBe(true);
 });
 
 it('an old release reports that it needs an upgrade only once the whole cluster has moved to a newer protocol version', () => {

@@ -11,20 +11,16 @@ export const PROTOCOL_VERSION = 7;
 export const OLDEST_SERVED_PROTOCOL = 6;
 
 /**
- * The first protocol of each feature (Spec §7.10). Every feature has its own row, also if others have the same number.
- * A released row never changes, because members of two releases would then execute one log by different rules.
+ * The first protocol of each feature that all served protocols have, and that stored data may lack (Spec §7.10). A row
+ * never changes, because members of two releases would then execute one log by different rules.
  *
  * The table of state operations has the first protocols of requests and their fields.
  */
-export const FIRST_PROTOCOL = {
+const OLD_FEATURES = {
   /** PBFT can decide in one round of votes (Spec §3.7). `Committee.hasFastPath` has the other conditions. */
   fastPath: 2,
-  /** A PBFT member may relay a request to the leader first. */
-  leaderFirstRelay: 2,
   /** Keys, leases, locks and tickets (Spec §14). Members of protocol 1 cannot decode their requests. */
   sharedState: 2,
-  /** In PBFT, a vote shows that its sender is reachable. */
-  votesAsHeartbeats: 2,
 
   /** A ticket's arguments can be sent in parts (Spec §15.9). */
   largeArguments: 3,
@@ -38,8 +34,6 @@ export const FIRST_PROTOCOL = {
   operatorThreshold: 3,
   /** The state stores the operators' changes and their approvals (Spec §16). */
   pendingChanges: 3,
-  /** A STATUS may announce the quiet interval (Spec §10.1). */
-  quietMode: 3,
   /** The keys of operators and members always have room in the client table (Spec §9.5). */
   reservedClientKeys: 3,
   /** A logger's appointment also covers its restored logs (Spec §12.7). */
@@ -53,12 +47,8 @@ export const FIRST_PROTOCOL = {
   admittedClients: 4,
   /** Applications (Spec §19). */
   applications: 4,
-  /** An approver can have several keys (Spec §18.3). */
-  approverKeys: 4,
   /** Every client that can use the protocol rejects a protected call with the extra arguments of an array method. */
   arrayCallChecks: 4,
-  /** A change of a policy can have `if_version`. */
-  conditionalPolicies: 4,
   /** A policy can have `cost_from`, `tiers` and a `unit` (Spec §15.10). */
   derivedCosts: 4,
   /** Members remove expired entries before the first write of a batch. */
@@ -67,10 +57,6 @@ export const FIRST_PROTOCOL = {
   failureReasons: 4,
   /** Leases can be renewed without ordering (Spec §14.12). */
   keepAlives: 4,
-  /** Approvers can vote with passkeys (Spec §18). */
-  passkeys: 4,
-  /** A namespace can list its readers, and a read can name its reader (Spec §17.7). */
-  readPermissions: 4,
   /** Every client that can use the protocol omits generated values from the key of a tool call (Spec §20). */
   stableToolKeys: 4,
 
@@ -78,16 +64,12 @@ export const FIRST_PROTOCOL = {
   accessHistory: 5,
   /** Operators can roll back, pause and restore applications (Spec §19.7 to §19.9). */
   appRepairs: 5,
-  /** An operator can restart a budget's window (Spec §15.1). */
-  budgetRestarts: 5,
   /** The hook and the MCP proxy use ticket keys that do not name their caller. */
   callerlessKeys: 5,
   /** The adapters use one ticket key for all versions of a tool in a conversation. */
   conversationKeys: 5,
   /** Each approval of a change checks the state request in it (Spec §16.4). */
   earlyRefusals: 5,
-  /** An operator can settle an unsure ticket before `use_by` (Spec §15.4). */
-  earlySettlement: 5,
   /** Members find the tickets of equal actions (Spec §15.12). */
   equalSearch: 5,
   /** A call of an application can have an idempotency key (Spec §19.6). */
@@ -108,24 +90,19 @@ export const FIRST_PROTOCOL = {
   sandboxVersions: 5,
   /** Execution limits the signatures that it verifies (Spec §9.13). */
   signatureLimits: 5,
-  /** Members list the tickets on which an approver has voted. */
-  voterIndex: 5,
-  /** The state records the invitations of a person, so that a party can withdraw them (Spec §18.1). */
-  withdrawableInvitations: 5,
 
-  /** Every member signs the results of several envelopes in one call (Spec §14.7). */
-  attestationGroups: 6,
   /** A session key can sign proposals on behalf of a client (Spec §9.14). */
   delegatedProposals: 6,
   /** Members find and keep the rejections of a ticket's action or key, and lapsed tickets shrink early (Spec §15.13). */
   earlierRejections: 6,
-  /** The STATUS of an idle member may contain the digest of its state (Spec §3.6). */
-  idleStateDigests: 6,
   /** A HotStuff leader has a term of many views, and a timeout certificate ends the term (Spec §4.6, §5). */
   longTerms: 6,
   /** A ticket has the time of each vote, and of its end (Spec §15.4). */
   ticketTimes: 6,
+} as const;
 
+/** The first protocol of each feature that a served protocol lacks. Every feature has its own row. */
+const NEW_FEATURES = {
   /** Freeing a client keeps its keys outside its own prefix, unless the request says otherwise (Spec §17.5). */
   keptSharedKeys: 7,
   /** A new version of a policy remembers keys for 400 days by default, also with a short `keep_ms` (Spec §15.11). */
@@ -133,6 +110,9 @@ export const FIRST_PROTOCOL = {
   /** A request for a ticket under a budget must declare its cost (Spec §15.4). */
   requiredCosts: 7,
 } as const;
+
+/** The first protocol of each feature. */
+export const FIRST_PROTOCOL = { ...OLD_FEATURES, ...NEW_FEATURES } as const;
 
 /** The name of a feature that older protocols lack. */
 export type ProtocolFeature = keyof typeof FIRST_PROTOCOL;
@@ -150,9 +130,15 @@ export const protocolOf = ({ members }: MemberProtocols): number =>
 export const isServed = (protocol: number | MemberProtocols): boolean =>
   (typeof protocol === 'number' ? protocol : protocolOf(protocol)) >= OLDEST_SERVED_PROTOCOL;
 
-/** Returns true if a protocol, or the protocol of an epoch, has a feature. */
-export const supports = (protocol: number | MemberProtocols, feature: ProtocolFeature): boolean =>
+/**
+ * Returns true if any protocol, or the protocol of any epoch, had a feature. The linter permits it only in code that
+ * executes, decodes or verifies stored data, or that finds old ticket keys.
+ */
+export const hadFeature = (protocol: number | MemberProtocols, feature: ProtocolFeature): boolean =>
   (typeof protocol === 'number' ? protocol : protocolOf(protocol)) >= FIRST_PROTOCOL[feature];
+
+/** Returns true if a served protocol, or the protocol of an epoch, has a feature that not all served protocols have. */
+export const supports: (protocol: number | MemberProtocols, feature: keyof typeof NEW_FEATURES) => boolean = hadFeature;
 
 /**
  * Returns an error message if this build does not support an epoch's protocol, and therefore can neither join nor

@@ -1,4 +1,4 @@
-import { asciiBytes, supports } from '@concordat/protocol';
+import { asciiBytes, hadFeature } from '@concordat/protocol';
 import { recordedClients, recordedRequest } from './applications/recorded-request';
 import type { Basis } from './callers';
 import { THE_OPERATORS } from './changes/lone-operators';
@@ -42,7 +42,7 @@ export class AccessHistory {
     if (audited !== 'request' && audited !== 'terms') return;
     const { hash, committee } = this.basis();
     // An approved request is recorded as its change, with the names of the operators.
-    if (isFailure(outcome) || caller === THE_OPERATORS || !supports(committee.table, 'accessHistory')) return;
+    if (isFailure(outcome) || caller === THE_OPERATORS || !hadFeature(committee.table, 'accessHistory')) return;
     const fields = Object.entries(recordedRequest(hash, { ...request }))
       .filter(([, value]) => value !== undefined)
       .filter(([name]) => (audited === 'terms' ? NAMING_FIELDS.has(name) : !SIGNATURE_FIELDS.has(name)))

@@ -5,7 +5,7 @@ import {
   isAboutState,
   isRecord,
   proposalDelegationOf,
-  supports,
+  hadFeature,
   unlessError,
   utf8Text,
   type Committee,
@@ -90,7 +90,7 @@ export class Callers {
     if (this.lastProposals?.id === envelope.id) return this.lastProposals.proposer;
     const own = envelope.signerKey.slice(2);
     const delegation = proposalDelegationOf(envelope);
-    if (delegation === undefined || !supports(this.basis.committee.table, 'delegatedProposals')) return own;
+    if (delegation === undefined || !hadFeature(this.basis.committee.table, 'delegatedProposals')) return own;
     const isValid = this.delegator(own, delegation.as) === delegation.proposer;
     this.lastProposals = { id: envelope.id, proposer: isValid ? delegation.proposer : undefined };
     return this.lastProposals.proposer;

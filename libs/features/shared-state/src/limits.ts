@@ -1,4 +1,4 @@
-import { DAY_MS, supports, type EpochTable } from '@concordat/protocol';
+import { DAY_MS, hadFeature, type EpochTable } from '@concordat/protocol';
 
 /** Fixed limits that are part of the protocol (Spec §14.4). */
 export const BOUNDS = {
@@ -74,6 +74,6 @@ export const DEFAULT_LIMITS: Limits = {
 
 /** Returns the limits with which a swarm starts. From protocol 5 on, they leave room for a year of key records. */
 export const foundingLimits = (genesis: Pick<EpochTable, 'members'>): Limits =>
-  supports(genesis, 'largeStateLimit') ? { ...DEFAULT_LIMITS, bytes: 1024 * 1024 * 1024 } : DEFAULT_LIMITS;
+  hadFeature(genesis, 'largeStateLimit') ? { ...DEFAULT_LIMITS, bytes: 1024 * 1024 * 1024 } : DEFAULT_LIMITS;
 
 export const LIMIT_NAMES = Object.keys(DEFAULT_LIMITS) as readonly (keyof Limits)[];

@@ -3,7 +3,7 @@ import {
   invariant,
   protocolOf,
   SignatureMeter,
-  supports,
+  hadFeature,
   type Envelope,
   type Reader,
   type Refusal,
@@ -118,11 +118,11 @@ export class SharedState implements StateView {
     const effects = new ChangeEffects({
       halts,
       apps,
-      canRepairApps: () => supports(this.basis.committee.table, 'appRepairs'),
+      canRepairApps: () => hadFeature(this.basis.committee.table, 'appRepairs'),
       table: () => this.basis.tableAccess,
-      canReplaceKeys: () => supports(this.basis.committee.table, 'keyReplacement'),
+      canReplaceKeys: () => hadFeature(this.basis.committee.table, 'keyReplacement'),
       withClientIds: (request) => this.clients.withClientIds(request),
-      refusesEarly: () => supports(this.basis.committee.table, 'earlyRefusals'),
+      refusesEarly: () => hadFeature(this.basis.committee.table, 'earlyRefusals'),
       dryRun: (request, time): Failure | undefined => dryRun({ ...parts, ...handlers }, request, time),
       execute: (request, time) => this.runApproved(request, time),
     });
@@ -265,7 +265,7 @@ export class SharedState implements StateView {
   executorOf(envelope: Signed, time: number): (value: Uint8Array) => Result {
     const workLimit = new WorkLimit('envelope');
     const protocol = protocolOf(this.basis.committee.table);
-    const signatures = supports(this.basis.committee.table, 'signatureLimits')
+    const signatures = hadFeature(this.basis.committee.table, 'signatureLimits')
       ? new EnvelopeSignatures(this.signatureMeter, (as) => this.callers.of(envelope, as))
       : undefined;
     return (value) => {
@@ -294,7 +294,7 @@ export class SharedState implements StateView {
 
   /** Returns the groups in which the record of an envelope's signer counts, or a refusal if one is full (Spec §17.3). */
   recordGroups(envelope: Envelope, sizeOf: (group?: string) => number): readonly string[] | Refusal {
-    if (this.revision === 0 || !supports(this.basis.committee.table, 'admittedClients')) return [];
+    if (this.revision === 0 || !hadFeature(this.basis.committee.table, 'admittedClients')) return [];
     return this.clients.access.recordGroups(this.callers.ownerOf(envelope), sizeOf);
   }
 
@@ -341,7 +341,7 @@ export class SharedState implements StateView {
 
   private beforeFirstWrite(time: number): void {
     this.batchHasWrite = true;
-    if (!supports(this.basis.committee.table, 'expiryBeforeWrites')) return;
+    if (!hadFeature(this.basis.committee.table, 'expiryBeforeWrites')) return;
     this.tickets.dropExpired(time);
     this.applications.invocations.records.expire(time);
     if (this.applications.continueRemoval()) this.lastOtherChange = this.scopes.lastRuleChange = this.revision;
@@ -350,7 +350,7 @@ export class SharedState implements StateView {
   /** Returns an outcome as members sign it. The epoch of the execution decides, even if they sign in a later one. */
   private signedForm(outcome: object): object {
     return mapFailure(outcome, (failure) =>
-      supports(this.basis.committee.table, 'failureReasons') ? failure : withSentence(failure),
+      hadFeature(this.basis.committee.table, 'failureReasons') ? failure : withSentence(failure),
     );
   }
 

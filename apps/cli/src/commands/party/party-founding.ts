@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { DEFAULT_GUARDS_PORT, type GuardName, GUARDS } from '@concordat/local-swarm';
-import { type EpochTable, operatorThresholdOf, OPERATORS_MAX, supports } from '@concordat/protocol';
+import { type EpochTable, operatorThresholdOf, OPERATORS_MAX, isServed } from '@concordat/protocol';
 import {
   type FoundingTerms,
   foundParty,
@@ -111,7 +111,7 @@ async function found(
     output,
     ...(isRepeated ? ['This party has already founded this swarm, so its genesis and data are unchanged.'] : []),
     `A change needs ${operatorThresholdOf(table)} of ${table.operators.length} operators.`,
-    ...(supports(table, 'admittedClients') && predecessor === undefined
+    ...(isServed(table) && predecessor === undefined
       ? ['The parties share three quarters of the state, and keys that no party admits get one quarter.']
       : []),
     'Compare the swarm fingerprint with every other party. If all are equal, start with `concordat run`.',

@@ -4,7 +4,7 @@ import {
   MEMBER_CATEGORIES,
   OBSERVER,
   reject,
-  supports,
+  hadFeature,
   type Authentic,
   type Category,
   type Envelope,
@@ -86,7 +86,7 @@ export class Admission {
         'inauthentic_request',
         'the signing key is not admitted with a role that may write, or its admission has ended, or its delegation is invalid: see `concordat client show`',
       );
-    if (isAboutState(envelope) && !supports(committee.table, 'sharedState'))
+    if (isAboutState(envelope) && !hadFeature(committee.table, 'sharedState'))
       return reject('malformed', "protocol 1 does not support requests of category 'state'");
     const { requestLifetimeMaxMs, logTimeBoundMs, batchRequestsMax, batchBytesMax } = committee.table;
     const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.batch + BATCH_OVERHEAD_BYTES.envelope;

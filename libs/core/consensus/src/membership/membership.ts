@@ -9,7 +9,7 @@ import {
   operationBytes,
   parseSystemRequest,
   refuse,
-  supports,
+  hadFeature,
   type Operation,
   type Refusal,
   type TableChange,
@@ -223,7 +223,7 @@ export class Membership {
     if (pending.epoch !== table.epoch + 1 || pending.baseSequence <= table.baseSequence)
       throw new LayoutError('the pending table does not follow the current one');
     const { epoch, baseSequence, f, members, operators, operatorThreshold, operatorNames, guards } = table;
-    const ofOperators = supports(table, 'operatorChanges')
+    const ofOperators = hadFeature(table, 'operatorChanges')
       ? { operators, operatorThreshold, operatorNames, guards }
       : {};
     const reverted = { ...pending, epoch, baseSequence, f, members, ...ofOperators };

@@ -3,7 +3,7 @@ import { epochTableHash } from './epoch-table-codec';
 import type { Hash } from '../hash';
 import { OBSERVER, type Digest, type Epoch, type MemberIndex, type NodeId, type View } from '../ids';
 import { leaderSchedule } from './leader-schedule';
-import { supports } from '../protocol-version';
+import { hadFeature } from '../protocol-version';
 import { faultyWeightMax, quorumByCount, quorumByWeight } from './quorum';
 
 /**
@@ -52,8 +52,8 @@ export class Committee {
     this.faultyWeight = faultyWeightMax(weights, this.f);
     this.voters = this.indexesInOrder.filter((member) => this.isVoter(member));
     this.hasFastPath =
-      table.engine === 'pbft' && table.certificateForm === 'signature-list' && supports(table, 'fastPath');
-    this.hasLongTerms = table.engine === 'hotstuff' && supports(table, 'longTerms');
+      table.engine === 'pbft' && table.certificateForm === 'signature-list' && hadFeature(table, 'fastPath');
+    this.hasLongTerms = table.engine === 'hotstuff' && hadFeature(table, 'longTerms');
     this.viewsPerTerm = this.hasLongTerms ? VIEWS_PER_LONG_TERM : VIEWS_PER_LEADER[table.engine];
     this.hash = epochTableHash(hash, table);
     table.members.forEach((member, index) => this.indexes.set(member.nodeId, index as MemberIndex));

@@ -1,5 +1,5 @@
 import { isId, type Epoch, type NodeId, type Sequence } from '../ids';
-import { FIRST_PROTOCOL, supports } from '../protocol-version';
+import { FIRST_PROTOCOL, hadFeature } from '../protocol-version';
 import { violation, violationAt, type Violation } from '../system/violation';
 import { faultsTolerated, quorumByWeight } from './quorum';
 
@@ -245,7 +245,7 @@ function checkOperatorFields(table: EpochTable): void {
     ['guards', 'tableGuards', guards.length > 0],
   ] as const;
   for (const [field, feature, isUsed] of fields)
-    if (isUsed && !supports(table, feature))
+    if (isUsed && !hadFeature(table, feature))
       throw new EpochTableError(field, `needs protocol ${String(FIRST_PROTOCOL[feature])} or newer`);
 }
 

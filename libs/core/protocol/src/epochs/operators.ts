@@ -1,5 +1,5 @@
 import { toBase64Url } from '../bytes';
-import { supports } from '../protocol-version';
+import { hadFeature } from '../protocol-version';
 import type { EpochTable } from './epoch-table';
 
 /** The fields that protocol 3 adds to the member table (Spec §2.4). */
@@ -43,4 +43,6 @@ export const namedOperators = ({
  * prevent its own removal.
  */
 export const reservedClientKeys = (table: EpochTable): Uint8Array[] =>
-  supports(table, 'reservedClientKeys') ? [...table.operators, ...table.members.map(({ publicKey }) => publicKey)] : [];
+  hadFeature(table, 'reservedClientKeys')
+    ? [...table.operators, ...table.members.map(({ publicKey }) => publicKey)]
+    : [];

@@ -1,5 +1,5 @@
 import type { Digest } from '../ids';
-import { supports } from '../protocol-version';
+import { hadFeature } from '../protocol-version';
 import { Writer } from '../wire';
 import { EpochTableError, type EpochTable } from './epoch-table';
 import { knownFields, textAt } from './epoch-table-json';
@@ -40,7 +40,7 @@ export const predecessorToJson = (predecessor: Predecessor): Record<string, unkn
 
 /** Parses the output of `predecessorToJson`, for a genesis with this table. Throws an EpochTableError. */
 export function predecessorFromJson(value: unknown, table: EpochTable): Predecessor {
-  if (!supports(table, 'snapshotSuccessors')) throw new EpochTableError('predecessor', 'requires protocol 3');
+  if (!hadFeature(table, 'snapshotSuccessors')) throw new EpochTableError('predecessor', 'requires protocol 3');
   const fields = knownFields(value, 'predecessor', [
     'swarm_id',
     'origin_id',

@@ -7,7 +7,7 @@ import { ROOT_VIEW } from '../log/block';
 import type { Committee } from '../epochs/committee';
 import type { EngineName } from '../epochs/epoch-table';
 import type { Hash } from '../hash';
-import { supports } from '../protocol-version';
+import { hadFeature } from '../protocol-version';
 import type {
   Checkpoint,
   Commit,
@@ -216,7 +216,7 @@ function checkShare({ table }: Committee, { kind, share }: Commit | Checkpoint |
 
 function checkEnvelopes(context: ValidityContext, envelopes: readonly Envelope[]): Rejection | undefined {
   for (const envelope of envelopes) {
-    if (isAboutState(envelope) && !supports(context.committee.table, 'sharedState'))
+    if (isAboutState(envelope) && !hadFeature(context.committee.table, 'sharedState'))
       return reject('malformed', `envelope ${envelope.id}: protocol 1 does not support requests of category 'state'`);
     if (!context.verifyEnvelope(envelope))
       return reject(

@@ -1,5 +1,5 @@
 import type { Module, ModuleContext } from '@concordat/consensus';
-import { supports } from '@concordat/protocol';
+import { hadFeature } from '@concordat/protocol';
 import { outcomeOf } from '../outcome';
 import { LogHeads, type LogHeadsView, type WitnessedHead } from './log-heads';
 
@@ -7,8 +7,8 @@ const logHeadsOf = ({ hash, swarmId, committee, verify }: ModuleContext, known: 
   new LogHeads(
     {
       ...committee.table,
-      hasRestoredLogs: supports(committee.table, 'restoredLogs'),
-      hasTableGuards: supports(committee.table, 'tableGuards'),
+      hasRestoredLogs: hadFeature(committee.table, 'restoredLogs'),
+      hasTableGuards: hadFeature(committee.table, 'tableGuards'),
       hash,
       swarmId,
       verify,

@@ -1,4 +1,4 @@
-import { supports, toHex, utf8Bytes } from '@concordat/protocol';
+import { hadFeature, toHex, utf8Bytes } from '@concordat/protocol';
 import { fail, full, isFailure, type Failure } from '../results';
 import { AppData, type AppParts } from './app-data';
 import type { AppRecord } from './app-registry';
@@ -27,7 +27,7 @@ export class AppDeployments {
         return fail('CONFLICT', 'app_keys_exist', { prefix: appPrefix(name) });
     }
     const { committee, hash } = this.runtime.basis();
-    const version = request.sandbox ?? defaultSandbox(before, supports(committee.table, 'sandboxVersions'));
+    const version = request.sandbox ?? defaultSandbox(before, hadFeature(committee.table, 'sandboxVersions'));
     const program = { code, sha256: toHex(hash(utf8Bytes(code))), ...(version > 1 && { sandbox: version }) };
     const exported = this.runtime.load(name, program);
     if (isFailure(exported)) return exported;
@@ -50,7 +50,7 @@ export class AppDeployments {
     const { store, apps } = this.parts;
     const record = this.check(request);
     if (isFailure(record)) return record;
-    if (supports(this.runtime.basis().committee.table, 'appRepairs')) keepPrevious(apps, record);
+    if (hadFeature(this.runtime.basis().committee.table, 'appRepairs')) keepPrevious(apps, record);
     apps.set(record);
     store.revision++;
     return { app: apps.summaryOf(record) };

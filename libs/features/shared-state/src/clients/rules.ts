@@ -1,4 +1,4 @@
-import { type EpochTable, supports } from '@concordat/protocol';
+import { type EpochTable, hadFeature } from '@concordat/protocol';
 import { Records } from '../changes/records';
 import type { Store } from '../store';
 import type { AccessRules, Share } from './types';
@@ -20,11 +20,11 @@ const isOfParties = ({ members, operatorNames = [] }: EpochTable): boolean =>
 
 /** Returns the rules with which an empty state starts, or undefined if its protocol has no rules. */
 function foundingTerms(genesis: EpochTable): Terms | undefined {
-  if (!supports(genesis, 'admittedClients')) return undefined;
+  if (!hadFeature(genesis, 'admittedClients')) return undefined;
   return {
     ...OF_NEW_SWARM,
-    ...(supports(genesis, 'largeQuotas') && { large_quotas: true }),
-    ...(supports(genesis, 'ownershipByParty') && isOfParties(genesis) && { owners_by_party: true }),
+    ...(hadFeature(genesis, 'largeQuotas') && { large_quotas: true }),
+    ...(hadFeature(genesis, 'ownershipByParty') && isOfParties(genesis) && { owners_by_party: true }),
   };
 }
 

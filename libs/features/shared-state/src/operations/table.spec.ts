@@ -38,7 +38,6 @@ const PRIVILEGED: Record<NameWith<{ permission: 'operator' | 'member' }>, object
 };
 
 describe('the table of state operations', () => {
-  // Clients choose a request by the protocol's features, and members validate it by this table.
   it.each([
     ['sharedState', 'put'],
     ['largeArguments', 'upload_arguments'],
@@ -47,26 +46,20 @@ describe('the table of state operations', () => {
     ['admittedClients', 'admit_client'],
     ['applications', 'call_app'],
     ['appRepairs', 'rollback_app'],
-    ['budgetRestarts', 'restart_budget'],
     ['equalSearch', 'equal_tickets'],
     ['keyReplacement', 'replace_client_key'],
-    ['withdrawableInvitations', 'withdraw_invitations'],
   ] as const)('begins the feature %s and its operation %s in the same protocol', (feature, op) => {
     expect(operationEntry(op).since).toBe(FIRST_PROTOCOL[feature]);
   });
 
   it.each([
-    ['conditionalPolicies', 'set_policy', 'if_version'],
     ['derivedCosts', 'set_policy', 'cost_from'],
     ['keepAlives', 'grant', 'unordered'],
-    ['readPermissions', 'set_namespace', 'readers'],
-    ['earlySettlement', 'finish', 'early'],
     ['idempotencyKeys', 'call_app', 'idempotency_key'],
     ['keptSharedKeys', 'free_client', 'delete_shared'],
     ['keyRecords', 'set_policy', 'remember_ms'],
     ['ownershipByParty', 'set_access', 'owners_by_party'],
     ['sandboxVersions', 'deploy_app', 'sandbox'],
-    ['voterIndex', 'list_tickets', 'voter'],
   ] as const)('begins the feature %s and a field of %s in the same protocol: %s', (feature, op, field) => {
     expect(operationEntry(op).added?.[FIRST_PROTOCOL[feature]]).toHaveProperty(field);
   });

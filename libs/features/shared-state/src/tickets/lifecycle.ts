@@ -1,4 +1,4 @@
-import { fromBase64Url, supports } from '@concordat/protocol';
+import { fromBase64Url, hadFeature, supports } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import { accountOf, type Quotas } from '../clients/quotas';
 import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from '../expiry';
@@ -252,7 +252,7 @@ export class Lifecycle {
   }
 
   private get hasTimes(): boolean {
-    return supports(this.parts.committee.table, 'ticketTimes');
+    return hadFeature(this.parts.committee.table, 'ticketTimes');
   }
 
   private take(transition: Transition | Failure, time: number): Step {

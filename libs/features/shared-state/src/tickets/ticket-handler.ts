@@ -1,4 +1,4 @@
-import { supports } from '@concordat/protocol';
+import { hadFeature, supports } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import { POOL_ACCOUNT, type Account } from '../clients/accounts';
 import { excessOf } from '../clients/quotas';
@@ -72,16 +72,16 @@ export class TicketHandler implements TicketView {
     const storedArguments = this.large.stored;
     this.retention = new Retention({ store: parts.store, hash: basis.hash, registry, policies, storedArguments });
     this.lookup = new TicketLookup(registry, this.retention.records);
-    this.hasRecords = supports(basis.committee.table, 'keyRecords');
-    this.retention.keepsRejections = supports(basis.committee.table, 'earlierRejections');
+    this.hasRecords = hadFeature(basis.committee.table, 'keyRecords');
+    this.retention.keepsRejections = hadFeature(basis.committee.table, 'earlierRejections');
     this.remembersByDefault = supports(basis.committee.table, 'rememberedKeys');
     this.lifecycle = this.lifecycleOf(basis);
   }
 
   /** Continues in the next epoch, whose members vote on expiry. */
   beginEpoch(basis: Pick<Basis, 'hash' | 'committee'>): void {
-    this.hasRecords = supports(basis.committee.table, 'keyRecords');
-    this.retention.keepsRejections = supports(basis.committee.table, 'earlierRejections');
+    this.hasRecords = hadFeature(basis.committee.table, 'keyRecords');
+    this.retention.keepsRejections = hadFeature(basis.committee.table, 'earlierRejections');
     this.remembersByDefault = supports(basis.committee.table, 'rememberedKeys');
     this.lifecycle = this.lifecycleOf(basis);
   }

@@ -8,7 +8,7 @@ import {
   LayoutError,
   proposalDelegationOf,
   proposalId,
-  supports,
+  hadFeature,
   swarmId,
   verifyEnvelopeInBatch,
   verifyMerklePath,
@@ -143,7 +143,7 @@ function authorOf(
   { hash, verifySignature: verify }: VerifierPrimitives,
 ): { readonly id: string; readonly firstMetadata?: Uint8Array } {
   const own = envelope.signerKey.slice(2);
-  const delegation = supports(committee.table, 'delegatedProposals') ? proposalDelegationOf(envelope) : undefined;
+  const delegation = hadFeature(committee.table, 'delegatedProposals') ? proposalDelegationOf(envelope) : undefined;
   const id = delegation && delegatorOf({ hash, swarmId: swarm, verify }, delegation.as, own);
   return id !== undefined && id === delegation?.proposer ? { id, firstMetadata: delegation.metadata } : { id: own };
 }

@@ -1,4 +1,4 @@
-import { type ProtocolFeature, supports } from '@concordat/protocol';
+import { type ProtocolFeature, hadFeature } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import type { ActionCall } from '../actions/action-call';
 import { listShared } from '../actions/shared-reads';
@@ -15,7 +15,7 @@ export const LATEST_MAX = 100;
 
 /** Returns true if the swarm may have tickets that were requested under a protocol without the feature. */
 export const mayHaveTicketsBefore = (tickets: SwarmTickets, feature: ProtocolFeature): boolean =>
-  !supports(tickets.loopParts.firstProtocol, feature);
+  !hadFeature(tickets.loopParts.firstProtocol, feature);
 
 export const latestTickets = (tickets: SwarmTickets, kind: string, options: CallOptions): Promise<readonly Ticket[]> =>
   listShared(tickets, { kind, limit: LATEST_MAX }, options);

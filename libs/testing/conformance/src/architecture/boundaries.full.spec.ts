@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 const ROOT = resolve(__dirname, '../../../../..');
 const BOUNDARY = '@nx/enforce-module-boundaries';
 const PROTOCOL = 'concordat/no-protocol-comparison';
+const OLD_RULES = 'protocols/no-old-rules';
 
 interface Verdict {
   readonly ruleId: string | null;
@@ -106,15 +107,24 @@ const rows = [
     "fields['protocol'] !== 1",
     'parts.firstProtocol < SEARCH_PROTOCOL',
     'form.protocolVersion > limits.OLDEST',
-    'recorded < FIRST_PROTOCOL.keyRecords',
     '() => { switch (protocol) { case 2: return 1; default: return 0; } }',
   ].map((code) => ({ from: 'libs/sdk/client', text: `export const value = ${code};\n`, breaks: [PROTOCOL] })),
   ...[
-    "supports(protocol, 'keyRecords')",
+    "supports(protocol, 'requiredCosts')",
     'operation.protocol > member.protocol',
     'protocol > 0 && protocol <= PROTOCOL_VERSION',
     "url.protocol === 'https:'",
   ].map((code) => ({ from: 'libs/sdk/client', text: `export const value = ${code};\n`, breaks: [] })),
+  ...(
+    [
+      ['libs/features/shared-state', 'recorded < FIRST_PROTOCOL.keyRecords', [PROTOCOL]],
+      ['libs/features/shared-state', "hadFeature(table, 'keyRecords')", []],
+      ['libs/sdk/client/src/old-keys/old-tickets.ts', "hadFeature(first, 'keyRecords')", []],
+      ['libs/sdk/client', "hadFeature(table, 'keyRecords')", [OLD_RULES]],
+      ['libs/core/consensus', "hadFeature(table, 'fastPath')", [OLD_RULES]],
+      ['apps/consensus-node', 'FIRST_PROTOCOL.keyRecords', [OLD_RULES]],
+    ] as const
+  ).map(([from, code, breaks]) => ({ from, text: `export const value = ${code};\n`, breaks })),
 ];
 
 describe('lint rules for imports, globals and protocols', () => {

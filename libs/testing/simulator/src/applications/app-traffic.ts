@@ -1,4 +1,4 @@
-import { protocolOf, supports } from '@concordat/protocol';
+import { protocolOf, hadFeature } from '@concordat/protocol';
 import { isFailure, planRestore, type AppEntry, type StateOperation } from '@concordat/shared-state';
 import { ApplicationsChecker } from '../checkers/applications';
 import { ClientKeys, type Identity } from '../clients/client-keys';
@@ -95,7 +95,7 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
 
   /** A schedule with admitted clients may begin in protocol 3. */
   private get hasApplications(): boolean {
-    return supports(this.protocol, 'applications');
+    return hadFeature(this.protocol, 'applications');
   }
 
   private get protocol(): number {
@@ -108,7 +108,7 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
     yield* this.change(deploy);
     for (let round = 0; round < ROUNDS; round++) yield* this.round();
     const exported = sortedEntries(this.checker.data).map(([key, value]): AppEntry => [key, JSON.stringify(value)]);
-    const mayRepair = supports(this.protocol, 'appRepairs');
+    const mayRepair = hadFeature(this.protocol, 'appRepairs');
     yield* this.change({ ...deploy, code: UPGRADED_CODE, callers: this.agents.slice(1).map(({ id }) => id) });
     for (let round = 1; round < ROUNDS; round++) yield* this.round();
     if (mayRepair && random.chance(0.5)) yield* this.repair(exported);
@@ -184,7 +184,7 @@ export class AppTraffic implements Traffic<readonly AppEvent[]> {
   /** Gives most calls an idempotency key. Then repeats a call of any agent, sometimes with this call's input. */
   private withRepeat(call: Call): Call[] {
     const { random } = this.parts;
-    if (!supports(this.protocol, 'idempotencyKeys') || random.chance(0.3)) return [call];
+    if (!hadFeature(this.protocol, 'idempotencyKeys') || random.chance(0.3)) return [call];
     const keyed = { ...call, idempotency_key: `key ${this.keyedCalls.length}` };
     this.keyedCalls.push(keyed);
     const earlier = random.pick(this.keyedCalls);

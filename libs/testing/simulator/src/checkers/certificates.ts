@@ -4,7 +4,7 @@ import {
   checkCommitCertificate,
   checkpointDigest,
   isAggregate,
-  supports,
+  hadFeature,
   timeoutDigest,
   type AggregateSignature,
   type BlockHeader,
@@ -138,7 +138,7 @@ export class CertificatesChecker implements Checker {
     if (unanimous !== true) return this.wrongIn('commit', { view, sequence, digest }, signatures, []);
     const committee = this.history.epochs.at(sequence);
     const { members } = committee.table;
-    if (isAggregate(signatures) || !supports(committee.table, 'fastPath')) return 'its epoch has no fast path';
+    if (isAggregate(signatures) || !hadFeature(committee.table, 'fastPath')) return 'its epoch has no fast path';
     const leader = leaderOf(committee, view);
     const signed = new Map(signatures.map(({ sender, signature }) => [sender, signature]));
     const absent = members.findIndex(({ isolated }, place) => !isolated && !signed.has(place as MemberIndex));

@@ -1,4 +1,4 @@
-import { supports, toBase64Url, type Committee, type MemberChange, type MemberIndex } from '@concordat/protocol';
+import { hadFeature, toBase64Url, type Committee, type MemberChange, type MemberIndex } from '@concordat/protocol';
 import type { OperatorChange, StateChange, StateOperation, StateView } from '@concordat/shared-state';
 import { factsAfter, factsOf, thresholdIn, type Facts } from '../operators/facts';
 import type { Intent } from '../operators/keyring';
@@ -122,7 +122,7 @@ export class OperatorsChecker {
       this.noteShortfall(approval, operators.keys);
     } else if (request.status === 'failed') {
       // An early refusal must be the failure that the execution would have, so the same checkers verify it.
-      const wasChecked = (suffices || supports(this.now.committee.table, 'earlyRefusals')) && this.mayFail(change);
+      const wasChecked = (suffices || hadFeature(this.now.committee.table, 'earlyRefusals')) && this.mayFail(change);
       const wasExecuted = suffices && wasChecked;
       if (wasChecked) this.withRights.add(request.id);
       else if (after !== undefined) this.report('operator-progress', request, 'the change is valid');

@@ -1,5 +1,5 @@
 import { sharedStateModule } from '@concordat/modules';
-import { canonicalJson, supports, utf8Text, type EpochTable } from '@concordat/protocol';
+import { canonicalJson, hadFeature, utf8Text, type EpochTable } from '@concordat/protocol';
 import {
   isFailure,
   type Approver,
@@ -70,7 +70,7 @@ export class PasskeysChecker {
         this.place = `request ${id} (${request.op})`;
         const caller = envelope.signerKey.slice(2);
         const { table } = cluster.history.epochs.at(block.sequence);
-        this.voteTime = supports(table, 'ticketTimes') ? { at: block.logTime } : {};
+        this.voteTime = hadFeature(table, 'ticketTimes') ? { at: block.logTime } : {};
         if (request.op === 'passkey_vote') this.checkAssertion(request, result, table);
         else if (request.op === 'vote') this.checkVote({ ...request, voter: caller }, result);
         else if (!isFailure(result)) this.apply(request, caller, result);

@@ -1,4 +1,4 @@
-import { supports, type Committee, type MemberIndex, type View } from '@concordat/protocol';
+import { hadFeature, type Committee, type MemberIndex, type View } from '@concordat/protocol';
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + number, 0);
 
@@ -6,7 +6,7 @@ const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, numbe
 const VIEWS_IN_A_ROW = { pbft: 1, hotstuff: 2 } as const;
 const LONG_TERM_VIEWS = 4_096;
 
-const hasLongTerms = ({ table }: Committee): boolean => table.engine === 'hotstuff' && supports(table, 'longTerms');
+const hasLongTerms = ({ table }: Committee): boolean => table.engine === 'hotstuff' && hadFeature(table, 'longTerms');
 
 /** Returns the view that a timeout certificate starts, computed independently of the members' code. */
 export const viewAfterTimeout = (committee: Committee, view: View): number =>

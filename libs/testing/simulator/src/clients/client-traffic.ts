@@ -1,5 +1,5 @@
 import { sharedStateModule } from '@concordat/modules';
-import { supports } from '@concordat/protocol';
+import { hadFeature } from '@concordat/protocol';
 import type { OperatorChange, StateOperation, StateView } from '@concordat/shared-state';
 import { ClientsChecker } from '../checkers/clients/clients-checker';
 import { SWARM } from '../checkers/locks';
@@ -144,7 +144,7 @@ export class ClientTraffic implements Traffic<readonly ClientEvent[]> {
       return;
     }
     const policy = view.tickets.policies.get(JOB) === undefined ? [jobPolicy(stage)] : [];
-    if (supports(cluster.history.epochs.newest.table, 'admittedClients')) {
+    if (hadFeature(cluster.history.epochs.newest.table, 'admittedClients')) {
       govern([...policy, ...this.ruleChanges(stage)]);
       this.runFocus(stage);
       this.runRound(stage);

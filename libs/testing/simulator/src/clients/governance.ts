@@ -1,4 +1,4 @@
-import { PROTOCOL_VERSION, supports, type MemberChange, type ProtocolFeature } from '@concordat/protocol';
+import { PROTOCOL_VERSION, hadFeature, type MemberChange, type ProtocolFeature } from '@concordat/protocol';
 import { POOL, TICKET_BOUNDS, type OperatorChange, type StateOperation } from '@concordat/shared-state';
 import { asChange } from '../operators/proposals';
 import { nodeName } from '../world/epoch-history';
@@ -24,7 +24,7 @@ export function jobPolicy({ agents, cluster }: Stage): OperatorChange {
 
 /** Returns true once the swarm's protocol has a feature. */
 export const isUpgraded = ({ cluster }: Pick<Stage, 'cluster'>, feature: ProtocolFeature): boolean =>
-  supports(cluster.history.epochs.newest.table, feature);
+  hadFeature(cluster.history.epochs.newest.table, feature);
 
 /** Returns the changes that raise all members to the newest protocol. */
 export const upgrades = ({ cluster }: Pick<Stage, 'cluster'>): Extract<MemberChange, { kind: 'upgrade' }>[] =>

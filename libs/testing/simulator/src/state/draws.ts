@@ -1,4 +1,4 @@
-import { PROTOCOL_VERSION, supports } from '@concordat/protocol';
+import { PROTOCOL_VERSION, hadFeature } from '@concordat/protocol';
 import type { Random } from '../random';
 import type { Fault, Liar, OptionsDraw, ScheduleOptions } from '../schedules/schedule';
 
@@ -49,7 +49,7 @@ export const stateOptions: OptionsDraw = (random, asked, drawPlain) => {
 
 /** Lets most schedules use keep-alives, if their protocol has them. */
 export const keepAliveOptions = (random: Random, { protocol }: ScheduleOptions): Partial<ScheduleOptions> =>
-  supports(protocol, 'keepAlives') ? { keepAlives: random.chance(0.75) } : {};
+  hadFeature(protocol, 'keepAlives') ? { keepAlives: random.chance(0.75) } : {};
 
 /** Returns the base options for a schedule with shared state. The run lasts longer than a lease. */
 const stateBasis = (random: Random): Partial<ScheduleOptions> => ({

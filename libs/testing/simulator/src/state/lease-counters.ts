@@ -1,5 +1,5 @@
 import { sharedStateModule } from '@concordat/modules';
-import { OBSERVER, supports, type View } from '@concordat/protocol';
+import { OBSERVER, hadFeature, type View } from '@concordat/protocol';
 import { LeaseVoter, type Renewal, type StateOperation, type VoterInput } from '@concordat/shared-state';
 import type { Cluster } from '../world/cluster';
 import { nodeName } from '../world/epoch-history';
@@ -89,7 +89,7 @@ export class LeaseCounters {
       {
         op: 'expire',
         leases: [...all, ...all],
-        ...(supports(committee.table, 'keepAlives') && { epoch: committee.epoch }),
+        ...(hadFeature(committee.table, 'keepAlives') && { epoch: committee.epoch }),
       },
     ];
   }

@@ -1,5 +1,5 @@
 import { sharedStateModule } from '@concordat/modules';
-import { clientId, supports } from '@concordat/protocol';
+import { clientId, hadFeature, supports } from '@concordat/protocol';
 import { isFailure, type Ticket } from '@concordat/shared-state';
 import { SWARM } from '../checkers/locks';
 import { EffectsChecker } from '../checkers/ticket-effects';
@@ -76,7 +76,7 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
     const calls = new TicketCalls(cluster, random, signer, publicKeys);
     const spawn = (acting: Acting): void => void this.actors.add(acting);
     const derivesCosts =
-      supports(cluster.options.protocol, 'derivedCosts') && !cluster.options.admittedClients && seed % 4 === 3;
+      hadFeature(cluster.options.protocol, 'derivedCosts') && !cluster.options.admittedClients && seed % 4 === 3;
     const requiresCosts = supports(cluster.options.protocol, 'requiredCosts');
     const stage = (this.stage = {
       calls,
@@ -115,7 +115,7 @@ export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
       forEachTicket(stage, 'unsure', (ticket) => settleUnsure(stage, resource, ticket)),
     ];
     // Only a third of the schedules have large arguments, because they take longer to simulate.
-    const hasLargeArguments = supports(cluster.options.protocol, 'largeArguments') && seed % 3 === 1;
+    const hasLargeArguments = hadFeature(cluster.options.protocol, 'largeArguments') && seed % 3 === 1;
     spawn(this.begin(hasLargeArguments ? [requestLarge(stage, hash)] : []));
   }
 

@@ -1,4 +1,4 @@
-import { supports } from '@concordat/protocol';
+import { hadFeature } from '@concordat/protocol';
 import { clientBasis, focusOptions } from '../clients/draws';
 import { operatorOptions } from '../operators/draws';
 import { Random } from '../random';
@@ -20,7 +20,7 @@ const mixedOptions: OptionsDraw = (random, asked, drawPlain) => {
   const drawn = (asked.operators === true ? operatorOptions : readOptions)(random, basis, drawPlain);
   return {
     ...drawn,
-    lockRequests: supports(drawn.protocol, 'lockRequest') && random.chance(0.5),
+    lockRequests: hadFeature(drawn.protocol, 'lockRequest') && random.chance(0.5),
     ...keepAliveOptions(random, drawn),
   };
 };

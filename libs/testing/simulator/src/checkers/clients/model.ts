@@ -1,4 +1,4 @@
-import { DAY_MS, type EpochTable, supports } from '@concordat/protocol';
+import { DAY_MS, type EpochTable, hadFeature, supports } from '@concordat/protocol';
 import {
   DEFAULT_LIMITS,
   type AccessRules,
@@ -71,18 +71,18 @@ export class ClientModel {
   /** `table` is that of the current epoch. */
   constructor(public table: EpochTable) {
     this.rules = { closed: false, default_shares: this.isActive ? 'after_first_client' : 'off' };
-    this.limits = supports(table, 'largeStateLimit') ? { ...DEFAULT_LIMITS, bytes: 2 ** 30 } : DEFAULT_LIMITS;
-    this.clientBytesPart = supports(table, 'largeQuotas') ? 2 / 3 : 1 / 4;
+    this.limits = hadFeature(table, 'largeStateLimit') ? { ...DEFAULT_LIMITS, bytes: 2 ** 30 } : DEFAULT_LIMITS;
+    this.clientBytesPart = hadFeature(table, 'largeQuotas') ? 2 / 3 : 1 / 4;
   }
 
   /** Whether the swarm's protocol has admitted clients. */
   get isActive(): boolean {
-    return supports(this.table, 'admittedClients');
+    return hadFeature(this.table, 'admittedClients');
   }
 
   /** Whether the swarm's protocol remembers ticket keys. */
   get hasKeyRecords(): boolean {
-    return supports(this.table, 'keyRecords');
+    return hadFeature(this.table, 'keyRecords');
   }
 
   /** Returns the terms that members store for a `set_policy` request (Spec §15.11). */
@@ -93,7 +93,7 @@ export class ClientModel {
 
   /** Whether the swarm's protocol finds and keeps rejections. */
   get keepsRejections(): boolean {
-    return supports(this.table, 'earlierRejections');
+    return hadFeature(this.table, 'earlierRejections');
   }
 
   get parties(): string[] {

@@ -1,6 +1,6 @@
 import {
   OUTCOMES,
-  supports,
+  hadFeature,
   utf8Text,
   type Envelope,
   type EpochTable,
@@ -139,7 +139,9 @@ export class RequestChecker {
     const { model, findings } = this;
     const { request, status } = step;
     if (status === 'ENVELOPE_FULL') return false;
-    const isTooNew = NEWER_OPERATIONS.some(([ops, feature]) => !supports(model.table, feature) && ops.test(request.op));
+    const isTooNew = NEWER_OPERATIONS.some(
+      ([ops, feature]) => !hadFeature(model.table, feature) && ops.test(request.op),
+    );
     if (isTooNew) {
       findings.expect('client-access', 'the result before the upgrade', status, 'INVALID_FIELD');
       findings.reach('refused_before_upgrade');

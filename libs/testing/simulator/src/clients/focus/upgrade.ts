@@ -1,4 +1,4 @@
-import { supports } from '@concordat/protocol';
+import { hadFeature } from '@concordat/protocol';
 import type { Keyring } from '../../operators/keyring';
 import { Outbox } from '../../operators/outbox';
 import { upgrades } from '../governance';
@@ -14,12 +14,12 @@ const ROUND_MS = 30;
 export function upgradeEmptyState(stage: Pick<Stage, 'cluster' | 'random'>, keyring: Keyring): boolean {
   const { cluster, random } = stage;
   const { table } = cluster.committee;
-  if (supports(table, 'admittedClients')) return false;
+  if (hadFeature(table, 'admittedClients')) return false;
   const members = table.members.map(({ publicKey }) => keyring.add(cluster.signatures.keyOf(publicKey)));
   const outbox = new Outbox(cluster, random, keyring.add());
   while (cluster.elapsedMs + ROUND_MS < cluster.options.durationMs && !cluster.failed) {
     const upgraded = cluster.correctMembers.find(
-      ({ runtime }) => runtime && supports(runtime.committee.table, 'admittedClients'),
+      ({ runtime }) => runtime && hadFeature(runtime.committee.table, 'admittedClients'),
     );
     // The nonces must ascend, and the outbox would shuffle the requests of one sender.
     if (outbox.backlog === 0)
