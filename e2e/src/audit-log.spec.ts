@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { LogChain, signHead, verifyLog, type LogEntry, type LogHead } from '@concordat/audit-log';
 import { nativeHash } from '@concordat/crypto';
 import { startNatsServer } from '@concordat/nats';
-import { canonicalJson, fromHex, toHex, utf8Bytes, verifyMerklePath, subjectsOf } from '@concordat/protocol';
+import { canonicalJson, fromHex, utf8Bytes, verifyMerklePath, subjectsOf } from '@concordat/protocol';
 import type { GuardIdentity } from '@concordat/service';
 import { NoteWriter, type Threat } from '@concordat/guards';
 import { until } from '@concordat/until';
@@ -163,11 +163,11 @@ it("members reject a rewritten audit log signed with the logger's stolen key, an
   const { nodeId, swarmId, signer, appointment } = identity;
   const forged = new LogChain(nativeHash);
   while (forged.size < head.size + 5) forged.append({ kind: 'gap', from: 1, through: 1 }, 0, false);
-  const root = toHex(forged.tree.root());
+  const root = forged.tree.root().toHex();
   const growth = {
     head: signHead(swarmId, { log: nodeId, size: forged.size, root }, signer),
     appointment,
-    proof: forged.tree.consistency(head.size).map(toHex),
+    proof: forged.tree.consistency(head.size).map((bytes) => bytes.toHex()),
   };
   const answers = await Promise.all(swarm.members.map((member) => member.post('/api/v1/cluster/log-heads', growth)));
   for (const { status: code, body } of answers)
@@ -182,8 +182,8 @@ it('the audit logger detects an entry appended with its stolen key, and members 
   for (const entry of await entries()) stolen.take(canonicalJson(entry));
   stolen.append({ kind: 'gap', from: 1, through: 1 }, 0, false);
   const { nodeId, swarmId, signer, appointment } = identity;
-  const head = { log: nodeId, size: stolen.size, root: toHex(stolen.tree.root()) };
-  const proof = stolen.tree.consistency(known.size).map(toHex);
+  const head = { log: nodeId, size: stolen.size, root: stolen.tree.root().toHex() };
+  const proof = stolen.tree.consistency(known.size).map((bytes) => bytes.toHex());
   const growth = { head: signHead(swarmId, head, signer), appointment, proof };
   expect(await swarm.member(1).post('/api/v1/cluster/log-heads', growth)).toMatchObject({ status: 200, body: head });
   await until('the logger finds out', async () => ((await status()).status === 'damaged' ? true : undefined));

@@ -5,7 +5,7 @@ import { type LogHead, readEntry } from '@concordat/audit-log';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, NoteWriter, type KeySigner, type Threat } from '@concordat/guards';
 import { type BusHandler } from '@concordat/nats';
-import { createEpochTable, digest, nodeId, toHex, utf8Bytes } from '@concordat/protocol';
+import { createEpochTable, digest, nodeId, utf8Bytes } from '@concordat/protocol';
 import { AuditLogFiles, StorageFailure } from '@concordat/storage';
 import { until } from '@concordat/until';
 import { TicketFeed } from './feeds/ticket-feed';
@@ -115,7 +115,7 @@ const advancing = (stepMs: number, condition: () => boolean) => async (): Promis
 
 it('the audit logger loses no log entries when the local clock temporarily jumps a year ahead', async () => {
   const { files, swarm, memoryLogger } = await begun(9);
-  swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
+  swarm.head = { log: 'logger', size: files.durableSize, root: files.chain.tree.root().toHex() };
   await memoryLogger.start();
   await until(
     'the witnessed head',
@@ -139,7 +139,7 @@ it("the audit logger prunes log entries that are expired by both the local clock
   const { files, swarm, memoryLogger } = await begun(9);
   jest.setSystemTime(Date.now() + YEAR_MS);
   await savePosition(files, { next: 1, time: Date.now() });
-  swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
+  swarm.head = { log: 'logger', size: files.durableSize, root: files.chain.tree.root().toHex() };
   await memoryLogger.start();
   await until(
     'the pruning',
@@ -154,7 +154,7 @@ it("the audit logger timestamps an entry with the members' time if the local clo
   const { files, swarm, memoryLogger } = await begun(1);
   const time = Date.now();
   await savePosition(files, { next: 1, time });
-  swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
+  swarm.head = { log: 'logger', size: 1, root: files.chain.tree.root().toHex() };
   await memoryLogger.start();
   await until(
     'the witnessed head',
@@ -194,7 +194,7 @@ it.each([
   const { files, swarm, memoryLogger } = await begun(1);
   jest.spyOn(files, 'bytes', 'get').mockReturnValue(bytes);
   jest.spyOn(memoryLogger.standing, 'check').mockReturnValue(undefined);
-  swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
+  swarm.head = { log: 'logger', size: 1, root: files.chain.tree.root().toHex() };
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(29_000);
   const early = memoryLogger.stoppage;
@@ -210,7 +210,7 @@ it('on a full disk the audit logger deletes nothing and reports it, and logs aga
   const statfs = jest.spyOn(fs, 'statfsSync').mockImplementation((() => disk) as never);
   const { files, swarm, memoryLogger } = await begun(1);
   jest.spyOn(memoryLogger.standing, 'check').mockReturnValue(undefined);
-  swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
+  swarm.head = { log: 'logger', size: 1, root: files.chain.tree.root().toHex() };
   await memoryLogger.start();
   await until(
     'the witnessed head',
@@ -255,7 +255,7 @@ it('the audit logger treats a disk failure during pruning as fatal', async () =>
 
 it('the audit logger asks the members for evidence that was published while the logger was down', async () => {
   const { files, swarm, asked, memoryLogger } = await begun(1);
-  swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
+  swarm.head = { log: 'logger', size: 1, root: files.chain.tree.root().toHex() };
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(60_000);
   await memoryLogger.stop();

@@ -1,6 +1,5 @@
 import { STALE_FENCE, type StoredGrant, type StoredOutcome, type TicketStore } from '@concordat/client';
 import { KEY_TAKEN, Turns } from '@concordat/client/internal';
-import { getOrInsert } from '@concordat/protocol';
 
 /** Returns a ticket store in memory. Like `fileStore`, it does not roll an effect back. */
 export function memoryStore(): TicketStore {
@@ -14,7 +13,9 @@ export function memoryStore(): TicketStore {
       if ((fences.get(fence.resource) ?? 0) > fence.value) return STALE_FENCE;
       fences.set(fence.resource, fence.value);
     }
-    return marker && getOrInsert(markers, marker.name, () => marker.text) !== marker.text ? KEY_TAKEN : undefined;
+    return marker && markers.getOrInsertComputed(marker.name, () => marker.text) !== marker.text
+      ? KEY_TAKEN
+      : undefined;
   }
 
   async function run(grant: StoredGrant, work: () => Promise<StoredOutcome>): Promise<StoredOutcome | 'begun'> {
@@ -35,7 +36,7 @@ export function memoryStore(): TicketStore {
     rollsBack: false,
     markers: {
       read: (name) => Promise.resolve(markers.get(name)),
-      add: ({ name, text }) => Promise.resolve(getOrInsert(markers, name, () => text)),
+      add: ({ name, text }) => Promise.resolve(markers.getOrInsertComputed(name, () => text)),
     },
     inspect: ({ ticket }) => Promise.resolve(records.get(ticket)),
     once: (grant, work, signal) => turns.run(grant.ticket, () => run(grant, () => work(undefined)), signal),

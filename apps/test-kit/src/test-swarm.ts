@@ -8,7 +8,6 @@ import {
   createEpochTable,
   digestOfBytes,
   genesisToJson,
-  getOrInsert,
   nodeId,
   swarmId,
   toBase64Url,
@@ -69,7 +68,7 @@ export async function testSwarm(...surplus: []): Promise<TestSwarm> {
   const clients = new TestClients({ identity, api: new MemberApi(member), clock, turns });
   const expiry = new Expiry({ member, clock, turns, clients });
   const ownClients = new Map<KeyPair, SwarmClient>();
-  const clientOf = (key: KeyPair): SwarmClient => getOrInsert(ownClients, key, () => clients.create(key));
+  const clientOf = (key: KeyPair): SwarmClient => ownClients.getOrInsertComputed(key, () => clients.create(key));
   const operator = clientOf(operatorKey);
   const clientIds: string[] = [];
   const steps = new Turns<'time'>();

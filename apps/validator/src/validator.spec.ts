@@ -1,4 +1,4 @@
-import { digest, encodeMessage, sequence, toHex, view, type Draft } from '@concordat/protocol';
+import { digest, encodeMessage, sequence, view, type Draft } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { goldenCertificate, goldenMessage, WatchedSwarm } from './testing/watched-swarm';
 import { SAMPLE_BYTES_PER_SECOND } from './watch/content-sample';
@@ -141,7 +141,7 @@ describe("the validator (an auditing service) that watches the members' messages
     hear(swarm, swarm.signAs(1, commit('a')), swarm.signAs(1, commit('b')), swarm.signAs(1, commit('c')));
     const [[, proof] = ['', new Uint8Array(0)], ...others] = swarm.published;
     expect(others).toEqual([]);
-    expect(swarm.saved.map(({ bytes }) => toHex(bytes))).toEqual([toHex(proof)]);
+    expect(swarm.saved.map(({ bytes }) => bytes.toHex())).toEqual([proof.toHex()]);
     expect(await swarm.validator.checkEvidence(proof)).toMatchObject({
       verdict: 'valid',
       kind: 'equivocation',

@@ -8,7 +8,6 @@ import {
   isRejection,
   sequence,
   subjectsOf,
-  toHex,
   view,
   type Committee,
   type Draft,
@@ -25,7 +24,7 @@ import type { Swarm } from './swarm';
 const STATUS_INTERVAL_MS = 50;
 const CHUNK_BYTES = 65_536;
 const nowhere = { view: view(0), sequence: sequence(0) } as const;
-const someDigest = () => digest(toHex(randomBytes(32)));
+const someDigest = () => digest(randomBytes(32).toHex());
 
 /**
  * A Byzantine member that misleads a member during catch-up. It sends valid epoch proofs and offers a certified state,

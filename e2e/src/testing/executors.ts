@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
-import { clientId, genesisToJson, toHex } from '@concordat/protocol';
+import { clientId, genesisToJson } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import { ROOT, type Swarm } from './swarm';
 
@@ -46,7 +46,7 @@ export class Executors {
     const { swarm, ledger } = this;
     const plan = {
       ...{ client: join(ROOT, 'dist/client/index.cjs'), servers: swarm.members.map(({ url }) => url) },
-      ...{ genesis: genesisToJson(swarm.genesis), privateKey: toHex(this.key.privateKey) },
+      ...{ genesis: genesisToJson(swarm.genesis), privateKey: this.key.privateKey.toHex() },
       ...{ store: join(swarm.folder, store), ledger, stopAt },
       ...{ kind: ticket.kind, ticket: ticket.id, payment: paymentOf(ticket) },
     };

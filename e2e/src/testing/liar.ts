@@ -8,7 +8,6 @@ import {
   sequence,
   subjectsOf,
   swarmId,
-  toHex,
   view,
   type Committee,
   type Draft,
@@ -54,7 +53,7 @@ export class Liar {
             kind,
             view: view(inView),
             sequence: sequence(at),
-            digest: digest(toHex(randomBytes(32))),
+            digest: digest(randomBytes(32).toHex()),
           };
           this.bus.publish(
             subjectsOf(this.swarm.genesis.swarm).consensus(this.name, kind),
@@ -81,7 +80,7 @@ export class Liar {
       if (reported.has(collector)) continue;
       reported.add(collector);
       for (let time = 0; time < 2; time++) {
-        const place = { view: view(next), sequence: sequence(at), digest: digest(toHex(randomBytes(32))) };
+        const place = { view: view(next), sequence: sequence(at), digest: digest(randomBytes(32).toHex()) };
         const vote = signedMessage(this.swarm, this.name, this.key, committee, { kind: 'vote', ...place });
         this.bus.publish(subjects.direct(collector, this.name, 'vote'), vote);
         this.sent += 1;

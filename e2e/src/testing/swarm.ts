@@ -24,7 +24,6 @@ import {
   nodeId,
   PROTOCOL_VERSION,
   swarmId,
-  toHex,
   type CertificateForm,
   type EngineName,
   type EpochTable,
@@ -322,7 +321,7 @@ export class Swarm {
       ...(options.checkpointInterval === undefined ? {} : { checkpointInterval: options.checkpointInterval }),
     });
     const founding = options.thresholdKey === true ? sharingKey(table, keys) : table;
-    const genesis: Genesis = { swarm: called, random: digest(toHex(randomBytes(32))), table: founding };
+    const genesis: Genesis = { swarm: called, random: digest(randomBytes(32).toHex()), table: founding };
     writeFileSync(join(folder, 'genesis.json'), JSON.stringify(genesisToJson(genesis)));
     const nats = options.broker ?? (await startNatsServer({ binary: natsServerBinary() }));
     const timeouts = options.timeouts === 'production' ? {} : GENEROUS_TIMEOUTS;

@@ -25,7 +25,7 @@ export const AGGREGATES = [
     patches: [
       patch(
         'protocol/certificates/quorum-signatures',
-        'return by.verifyAggregate(merged(fields, { epoch: committee.epoch }), signatures)',
+        'return by.verifyAggregate({ ...fields, epoch: committee.epoch }, signatures)',
         'return signatures.signature.length > 0',
       ),
     ],

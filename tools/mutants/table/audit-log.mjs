@@ -81,7 +81,7 @@ export const AUDIT_LOG = [
     name: 'known-heads-unread',
     section: '12',
     rule: 'A reader verifies that the log matches the Merkle root of every head that the reader knows.',
-    patches: [patch('audit-log/verify', 'if (toHex(tree.root(head.size)) !== head.root)', "if (head.root === '')")],
+    patches: [patch('audit-log/verify', 'if (tree.root(head.size).toHex() !== head.root)', "if (head.root === '')")],
     killers: [
       test(
         'audit-log/verify',

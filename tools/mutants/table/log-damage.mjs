@@ -89,7 +89,7 @@ export const LOG_DAMAGE = [
     name: 'rekey-without-witness',
     section: '12',
     rule: 'A new key authenticates only entries that match the witnessed head.',
-    patches: [patch('storage/audit-log/rekey', 'toHex(chain.tree.root()) !== witnessed.root', 'false')],
+    patches: [patch('storage/audit-log/rekey', 'chain.tree.root().toHex() !== witnessed.root', 'false')],
     killers: [test('storage/audit-log/log-key')],
   },
   {

@@ -109,7 +109,7 @@ const OWN = [
   [
     'see-all-tickets',
     'A restricted client sees only its tickets.',
-    [SCOPE, 'return getOrInsert(this.duties, terms, () => this.mayActOn(ticket));', 'return true;'],
+    [SCOPE, 'return this.duties.getOrInsertComputed(terms, () => this.mayActOn(ticket));', 'return true;'],
     'client-scope',
   ],
   [

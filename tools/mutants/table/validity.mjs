@@ -112,7 +112,7 @@ export const VALIDITY = [
     patches: [
       patch(
         'protocol/certificates/quorum-signatures',
-        'if (!verify(merged(fields, { epoch, sender }), signature)) {',
+        'if (!verify({ ...fields, epoch, sender }, signature)) {',
         'if (signature.length === 0) {',
       ),
     ],

@@ -81,7 +81,7 @@ export const WRITE_OUTCOMES = [
   mutant(
     'client-follows-redirect',
     'A client does not follow HTTP redirects.',
-    ['client/swarm/links/http-exchange', "redirect: 'manual', ", ''],
+    ['client/swarm/links/http-exchange', "redirect: 'manual' as const, ", ''],
     ['client/swarm/links/http-link'],
   ),
   mutant(

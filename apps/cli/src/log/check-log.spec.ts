@@ -2,7 +2,7 @@ import { LogChain, type LogEvent, type LogHead, pruningReceipt, restoreEvent, si
 import { LOG_FORMAT } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint } from '@concordat/guards';
-import { type Epoch, nodeId, swarmId, toHex } from '@concordat/protocol';
+import { type Epoch, nodeId, swarmId } from '@concordat/protocol';
 import { createGenesis } from '@concordat/tooling';
 import { checkLog, type CheckedLog, describeLog, type LogTrust } from './check-log';
 import { type OpenLog } from './open-log';
@@ -22,7 +22,7 @@ const events = (...numbers: number[]): LogEvent[] => numbers.map((from) => ({ ki
 function logOf(log: string, all: readonly LogEvent[], pruned = 0): OpenLog {
   const chain = new LogChain(nativeHash);
   const entries = all.map((event) => chain.append(event, 0, false)).slice(pruned);
-  const head = signHead(id, { log, size: chain.size, root: toHex(chain.tree.root()) }, logger!);
+  const head = signHead(id, { log, size: chain.size, root: chain.tree.root().toHex() }, logger!);
   const receipts = pruned === 0 ? [] : [pruningReceipt(id, 'logger', chain, { size: pruned, at: 0 }, logger!)];
   return {
     header: { format: LOG_FORMAT, swarm_id: id, head, appointment: appoint(id, guard, operator!), receipts },

@@ -9,7 +9,7 @@ import {
 import { createStateClient, type StateClient } from '@concordat/client/internal';
 import { KeyFileError } from '@concordat/crypto';
 import { BusConnectError } from '@concordat/nats';
-import { genesisToJson, getOrInsert } from '@concordat/protocol';
+import { genesisToJson } from '@concordat/protocol';
 import {
   cellText,
   CliError,
@@ -146,7 +146,7 @@ export async function withSwarm<T>(
   const scheme = genesis.table.signatureScheme;
   const reach = await reachOf(options, session, async (...args) => (await loadFullClient()).brokerOf(...args));
   const file = signer === 'operator' ? operatorKeyFile(options) : clientKeyFile(options, scheme, session);
-  const key = getOrInsert(session.keys, file, () => readKeyFor(file, scheme));
+  const key = session.keys.getOrInsertComputed(file, () => readKeyFor(file, scheme));
   const own = { privateKey: key.privateKey, clientId: key.clientId };
   let swarm: StateClient | undefined;
   try {

@@ -20,7 +20,7 @@ export function validationErrorOf(request: object): string | undefined {
   const isBroken = (value: unknown): boolean =>
     typeof value === 'object' && value !== null
       ? Object.values(value).some(isBroken)
-      : typeof value === 'string' && /\p{Cs}/u.test(value);
+      : typeof value === 'string' && !value.isWellFormed();
   const failure = validateRequest(request);
   if (failure !== undefined) return failureMessage(failure);
   return isBroken(request) ? 'the text contains an unpaired UTF-16 surrogate' : undefined;

@@ -2,7 +2,7 @@ import { LogChain, type LogHead, pruningReceipt, signHead } from '@concordat/aud
 import { LOG_FORMAT } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint } from '@concordat/guards';
-import { nodeId, swarmId, toHex } from '@concordat/protocol';
+import { nodeId, swarmId } from '@concordat/protocol';
 import { RECENT_RECEIPTS } from '@concordat/storage';
 import { createGenesis } from '@concordat/tooling';
 import { FakeServer } from '@concordat/tooling/testing';
@@ -81,7 +81,7 @@ export class FakeLogger {
   }
 
   private head(size: number): LogHead {
-    return { log: 'logger', size, root: toHex(this.whole.tree.root(size)) };
+    return { log: 'logger', size, root: this.whole.tree.root(size).toHex() };
   }
 
   private exported(from: number, limit: number): Answer {
@@ -109,7 +109,13 @@ export class FakeLogger {
     const kept = [...this.texts.entries()]
       .filter(([index]) => index >= from && index < size && this.isArchived(index))
       .slice(0, limit)
-      .map(([index, entry]) => ({ size, root, index, entry, path: this.whole.tree.path(index, size).map(toHex) }));
+      .map(([index, entry]) => ({
+        size,
+        root,
+        index,
+        entry,
+        path: this.whole.tree.path(index, size).map((bytes) => bytes.toHex()),
+      }));
     this.archivedSent += kept.length;
     return { body: JSON.stringify({ kept, receipts: this.receipts.slice(-1) }) };
   }

@@ -5,7 +5,6 @@ import {
   BROKER_PAYLOAD_BYTES,
   decodeEnvelope,
   LayoutError,
-  merged,
   proposalId,
   reject,
   type Envelope,
@@ -123,11 +122,11 @@ export class AttestedApi {
       bytes += next.bytes;
     }
     if (!attest) return found;
-    const answer = this.scan(merged(asked, { through: found.revision })).found;
+    const answer = this.scan({ ...asked, through: found.revision }).found;
     // The time that the watch has waited for changes does not count as time in a queue.
     const job = { ...load.job, refuseAtMs: performance.now() + QUEUE_WAIT_MS.normal };
-    const gather = (): Promise<Attested> => this.gather(merged(asked, { through: answer.revision }), answer);
-    return merged(answer, await load.rounds.run(job, SIGNATURES_COST + resultCost(answer), gather));
+    const gather = (): Promise<Attested> => this.gather({ ...asked, through: answer.revision }, answer);
+    return { ...answer, ...(await load.rounds.run(job, SIGNATURES_COST + resultCost(answer), gather)) };
   }
 
   /**
@@ -177,7 +176,7 @@ export class AttestedApi {
       await load.thread.resume(job);
       const { found } = this.page(question);
       if (found.changes.length === 0) return undefined;
-      return merged(found, await this.gather(merged(question, { through: found.revision }), found));
+      return { ...found, ...(await this.gather({ ...question, through: found.revision }, found)) };
     });
   }
 

@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { type Digest, getOrInsert } from '@concordat/protocol';
+import type { Digest } from '@concordat/protocol';
 import { attestedBatch, attestedHistory, type LogQuestion, type Question } from '@concordat/shared-state';
 import { type Batch } from '../events/frames';
 import { resultCost, SIGNATURES_COST } from '../load/costs';
@@ -70,7 +70,7 @@ export class AttestedLog {
   private attestationsOf(after: number, batches: readonly Batch[]): Promise<Attested> {
     const through = after + batches.length;
     const range = `${after}-${through}`;
-    return getOrInsert(this.gathering, range, () =>
+    return this.gathering.getOrInsertComputed(range, () =>
       this.gather({ log: 'batches', after, through }, batches.map(attestedBatch)).finally(() =>
         this.gathering.delete(range),
       ),

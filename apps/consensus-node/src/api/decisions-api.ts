@@ -1,5 +1,5 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
-import { getOrInsert, writeJson } from '@concordat/protocol';
+import { writeJson } from '@concordat/protocol';
 import { type LogBounds } from '@concordat/shared-state';
 import { type Batch, decidedFrame } from '../events/frames';
 import { DECISION_POLLS_MAX } from '../load/member-load';
@@ -82,7 +82,7 @@ export class DecisionsApi {
    */
   private shared(from: number, last: number, factor: number): Promise<readonly Batch[]> {
     const range = `${from}-${last}-${factor}`;
-    return getOrInsert(this.reads, range, () =>
+    return this.reads.getOrInsertComputed(range, () =>
       this.batches(from, last, factor).finally(() => this.reads.delete(range)),
     );
   }

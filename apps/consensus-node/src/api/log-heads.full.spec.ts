@@ -3,7 +3,7 @@ import { encodeGrowth, LogChain, type LogGrowth, signHead } from '@concordat/aud
 import { verifyBatch } from '@concordat/client/verify';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { appoint } from '@concordat/guards';
-import { OUTCOMES, sequence, toHex, utf8Text } from '@concordat/protocol';
+import { OUTCOMES, sequence, utf8Text } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
@@ -41,7 +41,7 @@ describe('the REST API for the audit logger', () => {
     }));
     const until = member.now() + 1;
     return {
-      head: signHead(member.swarmId, { log: 'logger', size: 1, root: toHex(chain.tree.root()) }, logger!),
+      head: signHead(member.swarmId, { log: 'logger', size: 1, root: chain.tree.root().toHex() }, logger!),
       appointment: appoint(member.swarmId, { nodeId: 'logger', role: 'memory-logger', publicKey, until }, operator!),
       proof: [],
     };

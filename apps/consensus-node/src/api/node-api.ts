@@ -5,7 +5,6 @@ import {
   CATEGORIES,
   cursorText,
   MEMBER_CATEGORIES,
-  merged,
   countOutcomes,
   ORDINARY_CATEGORIES,
   OUTCOME_NAMES,
@@ -157,7 +156,7 @@ export class NodeApi {
     if (!wait) return answer;
     const untilMs = this.member.monotonicMs() + input.timeout_ms + WAIT_SLACK_MS;
     const executed = await this.member.proposals.executionOf(accepted.submission, untilMs);
-    return merged(answer, await this.outcomeOf(accepted.proposalId, executed, accepted.requestIndex));
+    return { ...answer, ...(await this.outcomeOf(accepted.proposalId, executed, accepted.requestIndex)) };
   }
 
   /**
@@ -208,10 +207,7 @@ export class NodeApi {
       : submission.executed;
     const answer = this.submitAnswer(firstId, lastId, submission.envelope.summary.count, executed);
     return certificate && executed !== undefined
-      ? merged(answer, {
-          byzantine_detected: this.member.swarm().byzantine,
-          ...envelopeCertificate(executed, this.member),
-        })
+      ? { ...answer, byzantine_detected: this.member.swarm().byzantine, ...envelopeCertificate(executed, this.member) }
       : answer;
   }
 
@@ -290,13 +286,14 @@ export class NodeApi {
     const statuses = new Set(OUTCOME_NAMES.flatMap((name, code) => (outcomes[name] > 0 ? statusOf(code) : [])));
     const [status] = statuses.size === 1 ? statuses : ['partial' as const];
     const { certificate, sequence } = executed.block;
-    return merged(answer, {
+    return {
+      ...answer,
       status: status ?? 'partial',
       sequence,
       view: certificate.view,
       duration_ms: executed.durationMs ?? null,
       outcomes,
-    });
+    };
   }
 
   private context(): AnswerContext {

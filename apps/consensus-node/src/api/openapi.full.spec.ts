@@ -10,7 +10,6 @@ import {
   millis,
   sequence,
   toBase64Url,
-  toHex,
   utf8Text,
   ZERO_DIGEST,
   type Operation as Change,
@@ -233,7 +232,7 @@ describe("a member's OpenAPI document", () => {
     const logger = suite.generate();
     const chain = new LogChain(nativeHash);
     chain.append({ kind: 'gap', from: 1, through: 2 }, 1, false);
-    const head = { log: 'logger', size: 1, root: toHex(chain.tree.root()) };
+    const head = { log: 'logger', size: 1, root: chain.tree.root().toHex() };
     const appointed = {
       nodeId: 'logger',
       role: 'memory-logger',

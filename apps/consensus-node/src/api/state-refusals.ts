@@ -11,7 +11,7 @@ import {
 import { invalidFields } from '@concordat/service';
 
 function rejectSurrogates(field: string, value: unknown): unknown {
-  if (typeof value === 'string' && /\p{Cs}/u.test(value))
+  if (typeof value === 'string' && !value.isWellFormed())
     throw invalidFields([{ field, message: 'contains an unpaired surrogate' }]);
   return value;
 }

@@ -1,5 +1,5 @@
 import { type CommittedBlock } from '@concordat/consensus';
-import { type Digest, faultsTolerated, getOrInsert, sumOf, type MemberIndex } from '@concordat/protocol';
+import { type Digest, faultsTolerated, sumOf, type MemberIndex } from '@concordat/protocol';
 import {
   CALM,
   type Checker,
@@ -40,8 +40,8 @@ class Decisions implements Checker {
   constructor(private readonly elapsedMs: () => number) {}
 
   executed(agent: MemberIndex, { sequence, certificate, batch }: CommittedBlock): void {
-    getOrInsert(this.batches, agent, () => new Map()).set(sequence, certificate.digest);
-    const times = getOrInsert(this.times, agent, () => new Map());
+    this.batches.getOrInsertComputed(agent, () => new Map()).set(sequence, certificate.digest);
+    const times = this.times.getOrInsertComputed(agent, () => new Map());
     for (const { id } of batch?.envelopes ?? []) if (!times.has(id)) times.set(id, this.elapsedMs());
   }
 

@@ -7,7 +7,6 @@ import {
   type MemberIndex,
   OBSERVER,
   subjectsOf,
-  toHex,
   utf8Text,
 } from '@concordat/protocol';
 import { pastDecisions } from '../api/past-decisions';
@@ -102,7 +101,7 @@ export class DecisionStream implements Channel {
     const { stream, subscriber } = this;
     if (sequence === undefined || stream === undefined || !isTurnOf(member.self, member.committee, sequence)) return;
     const bytes = frame.length <= bus.maxPayloadBytes ? frame : withoutDecisions(frame);
-    const id = `${sequence}:${toHex(nativeHash(bytes)).slice(0, 32)}`;
+    const id = `${sequence}:${nativeHash(bytes).toHex().slice(0, 32)}`;
     if (this.present.has(id)) return;
     this.bufferedBytes += bytes.length;
     try {

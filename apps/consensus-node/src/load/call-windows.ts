@@ -1,4 +1,4 @@
-import { dropOldest, getOrInsert } from '@concordat/protocol';
+import { dropOldest } from '@concordat/protocol';
 import {
   BOUNDS,
   CALLER_COST_MAX,
@@ -105,7 +105,7 @@ export class CallWindows {
   }
 
   private windowOf(name: string): FunctionWindow {
-    const window = getOrInsert(this.functions, name, () => new FunctionWindow(this.onRefused));
+    const window = this.functions.getOrInsertComputed(name, () => new FunctionWindow(this.onRefused));
     dropOldest(this.functions, FUNCTIONS_MAX);
     return window;
   }

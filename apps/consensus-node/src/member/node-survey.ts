@@ -3,7 +3,7 @@ import { OPERATIONS } from '@concordat/api';
 import { askMembers } from '@concordat/client';
 import { type NodeReport } from '@concordat/consensus';
 import { type Bus } from '@concordat/nats';
-import { equalBytes, fromBase64Url, getOrInsert, type NodeId, PROTOCOL_VERSION } from '@concordat/protocol';
+import { equalBytes, fromBase64Url, type NodeId, PROTOCOL_VERSION } from '@concordat/protocol';
 import { type KeyringPort, type StatusPort } from './member-port';
 
 /** Requests a node's health. Rejects if the node does not respond. The response is not validated. */
@@ -47,7 +47,9 @@ export class NodeSurvey {
     if (view?.state === 'wrong-clock') return { unavailable: 'has a wrong clock' };
     if (node === member.nodeId) return { protocol: PROTOCOL_VERSION, publicKeys: member.publicKeys() };
     const listed = view && member.committee.member(view.member);
-    const report = await getOrInsert(this.open, node, () => this.request(node).finally(() => this.open.delete(node)));
+    const report = await this.open.getOrInsertComputed(node, () =>
+      this.request(node).finally(() => this.open.delete(node)),
+    );
     if ('unavailable' in report || listed === undefined) return report;
     // A node that has the listed key, but whose signed messages do not arrive, will not be heard after the change either.
     const hasListedKey = report.publicKeys.some((key) => equalBytes(key, listed.publicKey));

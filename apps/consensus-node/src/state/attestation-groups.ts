@@ -1,5 +1,5 @@
 import { ATTESTED_ENVELOPES_MAX } from '@concordat/api';
-import { getOrInsert, isRecord, type NodeId } from '@concordat/protocol';
+import { isRecord, type NodeId } from '@concordat/protocol';
 
 /** Requests a member's signatures on the results of envelopes. Rejects if it returns none. They are verified later. */
 export type AskForGroup = (node: NodeId, envelopes: readonly string[]) => Promise<unknown>;
@@ -39,7 +39,7 @@ export class AttestationGroups {
    * member has not executed the envelope yet.
    */
   request(node: NodeId, envelope: string, isEarly: boolean): Promise<unknown> {
-    const peer = getOrInsert(this.peers, node, () => ({ unsent: [], open: 0, isScheduled: false }));
+    const peer = this.peers.getOrInsertComputed(node, () => ({ unsent: [], open: 0, isScheduled: false }));
     return new Promise((resolve) => {
       peer.unsent.push({ envelope, untilMs: performance.now() + ATTEST_WAIT_MS, resolve });
       if (isEarly && (peer.open === 0 || peer.unsent.length >= ATTESTED_ENVELOPES_MAX)) this.send(node, peer);

@@ -1,5 +1,5 @@
 import { nativeHash } from '@concordat/crypto';
-import { type Committee, type Digest, merged } from '@concordat/protocol';
+import type { Committee, Digest } from '@concordat/protocol';
 import {
   type Attestation,
   createReadGate,
@@ -57,7 +57,7 @@ export class ReadSigner {
       const evaluations = view.evaluate(questions);
       const content = statementContent(nativeHash, questions, view.revision, evaluations);
       const attestation = sign(statementBytes({ hash: nativeHash, swarmId, committee }, content));
-      return attestation && { statement: merged(content, attestation), evaluations };
+      return attestation && { statement: { ...content, ...attestation }, evaluations };
     }, job);
   }
 

@@ -1,6 +1,6 @@
 import { type CommittedBlock } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
-import { asciiBytes, proposalId, toHex } from '@concordat/protocol';
+import { asciiBytes, proposalId } from '@concordat/protocol';
 import { systemClock } from '../clocks/system-clock';
 import { type FinishedSpan, openTraces, type SpanIds, type TraceSink } from '@concordat/telemetry';
 import { type LocalSettings } from '../config/settings';
@@ -97,7 +97,7 @@ export class ProposalTraces {
   }
 }
 
-const hashed = (text: string): string => toHex(nativeHash(asciiBytes(text)));
+const hashed = (text: string): string => nativeHash(asciiBytes(text)).toHex();
 
 /** Creates the tracer of proposals and its exporter. Returns undefined if tracing is disabled. */
 export async function openProposalTraces(

@@ -12,7 +12,7 @@ export function keptKey(storage: Kept): Uint8Array | undefined {
   if (hex === null) return undefined;
   if (!/^[0-9a-f]{64}$/.test(hex))
     throw new RangeError(`${STORAGE_KEY} in this browser's local storage is not a valid key`);
-  return Uint8Array.from(hex.match(/../g) ?? [], (pair) => parseInt(pair, 16));
+  return Uint8Array.fromHex(hex);
 }
 
 /**
@@ -22,5 +22,5 @@ export function keptKey(storage: Kept): Uint8Array | undefined {
 export function createKey(storage: Kept): void {
   if (storage.getItem(STORAGE_KEY) !== null) return;
   const seed = crypto.getRandomValues(new Uint8Array(SEED_BYTES));
-  storage.setItem(STORAGE_KEY, Array.from(seed, (byte) => byte.toString(16).padStart(2, '0')).join(''));
+  storage.setItem(STORAGE_KEY, seed.toHex());
 }

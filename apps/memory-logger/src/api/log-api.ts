@@ -13,7 +13,7 @@ import {
 } from '@concordat/audit-log';
 import { ENTRY_PROOF_FORMAT, epochChainToJson, LOG_FORMAT } from '@concordat/client/internal';
 import { type Signed, signValue } from '@concordat/guards';
-import { DAY_MS, toHex, type Epochs } from '@concordat/protocol';
+import { DAY_MS, type Epochs } from '@concordat/protocol';
 import { type GuardIdentity, type HandlersOf, healthHandler, type GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, RECENT_RECEIPTS } from '@concordat/storage';
 import { type TicketCoverage } from '../feeds/ticket-coverage';
@@ -107,7 +107,7 @@ export class LogApi {
       not_logging_because: stoppage?.reason ?? null,
       size,
       oldest: files?.chain.tree.base.size ?? 0,
-      root: files === undefined ? null : toHex(files.chain.tree.root(size)),
+      root: files === undefined ? null : files.chain.tree.root(size).toHex(),
       bytes: files?.bytes ?? 0,
       archived: files?.archive.usage.count ?? 0,
       archive_bytes: archiveBytes,
@@ -250,8 +250,8 @@ export class LogApi {
     this.checkDurable('to', to);
     const { tree } = this.files.chain;
     return this.within('from', () => ({
-      ...{ from, to, root_from: toHex(tree.root(from)), root_to: toHex(tree.root(to)) },
-      proof: tree.consistency(from, to).map(toHex),
+      ...{ from, to, root_from: tree.root(from).toHex(), root_to: tree.root(to).toHex() },
+      proof: tree.consistency(from, to).map((bytes) => bytes.toHex()),
     }));
   }
 
@@ -267,7 +267,10 @@ export class LogApi {
     const { files } = this;
     const [entry] = await files.read(index, 1);
     if (entry !== undefined && index >= this.oldest)
-      return { entry, path: this.within('size', () => files.chain.tree.path(index, size)).map(toHex) };
+      return {
+        entry,
+        path: this.within('size', () => files.chain.tree.path(index, size)).map((bytes) => bytes.toHex()),
+      };
     const [kept] = await files.readArchived(index, 1, size).catch((error: unknown) => {
       throw error instanceof RangeError ? unknown('size', error.message) : error;
     });
@@ -324,7 +327,7 @@ export class LogApi {
     const { tree } = this.files.chain;
     return size === 0
       ? null
-      : signHead(swarmId, { log: this.logger.logName, size, root: toHex(tree.root(size)) }, signer);
+      : signHead(swarmId, { log: this.logger.logName, size, root: tree.root(size).toHex() }, signer);
   }
 
   private async page(from: number, limit: number): Promise<LogPage> {

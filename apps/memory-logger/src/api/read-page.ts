@@ -1,5 +1,4 @@
 import { type LogEntry, type Placeholder } from '@concordat/audit-log';
-import { toHex } from '@concordat/protocol';
 import { type AuditLogFiles } from '@concordat/storage';
 
 /**
@@ -21,7 +20,7 @@ export async function readPage(
     index += texts.length;
     if (index < tree.base.size) break;
     for (const end = Math.min(to, files.nextIntact(index)); index < end; index++)
-      items.push({ damaged: toHex(tree.leaf(index)), index });
+      items.push({ damaged: tree.leaf(index).toHex(), index });
   }
   return items;
 }

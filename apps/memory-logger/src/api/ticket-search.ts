@@ -9,7 +9,6 @@ import {
   type TicketQuery,
   ticketTermsFilter,
 } from '@concordat/audit-log';
-import { toHex } from '@concordat/protocol';
 import { type AuditLogFiles, type StoredEntry } from '@concordat/storage';
 import { openEntries } from '../log/open-tickets';
 
@@ -75,7 +74,10 @@ async function searchOnce(files: AuditLogFiles, search: Search): Promise<SearchR
   const prover = files.proverFor(size);
   const entries = found.map((stored) => ({
     entry: JSON.parse(stored.entry) as LogEntry,
-    path: 'path' in stored ? [...prover.extend(stored).path] : files.chain.tree.path(stored.index, size).map(toHex),
+    path:
+      'path' in stored
+        ? [...prover.extend(stored).path]
+        : files.chain.tree.path(stored.index, size).map((bytes) => bytes.toHex()),
   }));
   return { entries, next };
 }

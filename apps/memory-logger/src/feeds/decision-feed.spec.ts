@@ -18,7 +18,6 @@ import {
   nodeId,
   assembleEnvelope,
   sequence,
-  toHex,
   utf8Bytes,
   view,
 } from '@concordat/protocol';
@@ -210,7 +209,7 @@ describe.each([
   [
     'deploys an application',
     { ...DEPLOYMENT, code: 'x' },
-    { ...DEPLOYMENT, sha256: toHex(nativeHash(utf8Bytes('x'))) },
+    { ...DEPLOYMENT, sha256: nativeHash(utf8Bytes('x')).toHex() },
   ],
   ['removes an application', REMOVAL, REMOVAL],
 ])('a request that %s', (_, request, recorded) => {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSyn
 import { join } from 'node:path';
 import { isCovered, type LogEntry } from '@concordat/audit-log';
 import { nativeHash } from '@concordat/crypto';
-import { canonicalJson, toHex } from '@concordat/protocol';
+import { canonicalJson } from '@concordat/protocol';
 import { restoreAuditLog } from '@concordat/storage';
 import { TicketLog, verified } from '../testing/ticket-log';
 import { findRevision, rememberRevision } from './ticket-position';
@@ -52,7 +52,7 @@ describe.each([
     await rememberRevision(original.files, REVISION);
     texts = await exported(original);
     tickets = verified(await original.list()).tickets.map(({ entry }) => entry.index);
-    root = toHex(original.files.chain.tree.root());
+    root = original.files.chain.tree.root().toHex();
     await original.files.close();
   });
   afterAll(() => original.remove());

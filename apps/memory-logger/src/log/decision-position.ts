@@ -1,5 +1,4 @@
 import { validateAgainstHeads, readEntry } from '@concordat/audit-log';
-import { toHex } from '@concordat/protocol';
 import { type AuditLogFiles } from '@concordat/storage';
 import { z } from 'zod';
 import { type FeedPosition } from '../feeds/decision-feed';
@@ -23,7 +22,7 @@ const bookmarkSchema = z.object({
  */
 export async function savePosition(files: AuditLogFiles, { next, time }: FeedPosition): Promise<void> {
   const { durableSize: size, chain } = files;
-  const bookmark: z.output<typeof bookmarkSchema> = { next, time, size, root: toHex(chain.tree.root(size)) };
+  const bookmark: z.output<typeof bookmarkSchema> = { next, time, size, root: chain.tree.root(size).toHex() };
   await files.setBookmark(JSON.stringify(bookmark));
 }
 

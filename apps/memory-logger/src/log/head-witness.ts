@@ -8,7 +8,6 @@ import {
   agreedHeadsOf,
 } from '@concordat/audit-log';
 import { type GuardIdentity } from '@concordat/service';
-import { toHex } from '@concordat/protocol';
 import { z } from 'zod';
 import { type Restores } from './restores';
 
@@ -102,8 +101,8 @@ export class HeadWitness {
     const from = this.last?.size ?? 0;
     if (size <= from) return false;
     const { tree } = log.chain;
-    const head: LogHead = { log: restores.logName, size, root: toHex(tree.root(size)) };
-    const proof = from === 0 ? [] : tree.consistency(from, size).map(toHex);
+    const head: LogHead = { log: restores.logName, size, root: tree.root(size).toHex() };
+    const proof = from === 0 ? [] : tree.consistency(from, size).map((bytes) => bytes.toHex());
     try {
       await ask('cluster.witness', {
         head: signHead(swarmId, head, signer),

@@ -1,5 +1,5 @@
 import { validateAgainstHeads, readEntry, TICKET_SOURCE, ticketNoteIn } from '@concordat/audit-log';
-import { type Genesis, hadFeature, toHex } from '@concordat/protocol';
+import { type Genesis, hadFeature } from '@concordat/protocol';
 import { type AuditLogFiles } from '@concordat/storage';
 import { z } from 'zod';
 import { newestFinding } from './newest-finding';
@@ -28,7 +28,7 @@ const bookmarkSchema = z.object({
  */
 export async function rememberRevision(files: AuditLogFiles, revision: number, of: Source = 'tickets'): Promise<void> {
   const { durableSize: size, chain } = files;
-  const bookmark: z.output<typeof bookmarkSchema> = { revision, size, root: toHex(chain.tree.root(size)) };
+  const bookmark: z.output<typeof bookmarkSchema> = { revision, size, root: chain.tree.root(size).toHex() };
   await files.setBookmark(JSON.stringify(bookmark), of);
 }
 

@@ -7,7 +7,6 @@ import {
   invariant,
   isRefusal,
   LayoutError,
-  merged,
   NULL_DIGEST,
   ORDINARY_CATEGORIES,
   OUTCOMES,
@@ -238,7 +237,7 @@ export class Ledger {
       outcomesHash,
     );
     const execution = { outcomes: result, logTime: this.time, headDigest: this.head, changes };
-    return results.all.size === 0 ? execution : merged(execution, { results: results.all });
+    return results.all.size === 0 ? execution : { ...execution, results: results.all };
   }
 
   /**

@@ -1,5 +1,4 @@
 import {
-  getOrInsert,
   PRIORITIES,
   reject,
   type Authentic,
@@ -299,7 +298,7 @@ export class Pool {
   private backlogs(): Map<Backlog, Envelope[]> {
     const backlogs = new Map<Backlog, Envelope[]>();
     const add = (key: Backlog, { envelope }: Entry): void => {
-      getOrInsert(backlogs, key, () => []).push(envelope);
+      backlogs.getOrInsertComputed(key, () => []).push(envelope);
     };
     for (const [member, id] of this.overdue) {
       const entry = this.entries.get(id);

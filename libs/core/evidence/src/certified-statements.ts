@@ -4,7 +4,6 @@ import {
   checkpointDigest,
   firstVoteOf,
   isAggregate,
-  merged,
   timeoutDigest,
   type CheckpointCertificate,
   type CommitCertificate,
@@ -33,7 +32,7 @@ type Shared = Omit<Statement, 'sender'>;
 const listed = (shared: Shared, signatures: QuorumSignatures): SignedStatement[] =>
   isAggregate(signatures)
     ? []
-    : signatures.map(({ sender, signature }) => ({ statement: merged(shared, { sender }), signature }));
+    : signatures.map(({ sender, signature }) => ({ statement: { ...shared, sender }, signature }));
 
 function ofCheckpoint(hash: Hash, epoch: Epoch, certificate: CheckpointCertificate): SignedStatement[] {
   const { sequence, content, signatures } = certificate;

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
+import { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url } from './bytes';
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
@@ -10,9 +10,9 @@ describe('the hexadecimal codec', () => {
   it('matches the Node.js encoding, and round-trips', async () => {
     await fc.assert(
       fc.property(anyBytes, (bytes) => {
-        expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
-        expect(plain(fromHex(toHex(bytes)))).toEqual(plain(bytes));
-        expect(plain(fromHex(toHex(bytes).toUpperCase()))).toEqual(plain(bytes));
+        expect(bytes.toHex()).toBe(Buffer.from(bytes).toString('hex'));
+        expect(plain(fromHex(bytes.toHex()))).toEqual(plain(bytes));
+        expect(plain(fromHex(bytes.toHex().toUpperCase()))).toEqual(plain(bytes));
       }),
     );
   });
@@ -24,7 +24,7 @@ describe('the hexadecimal codec', () => {
 
 it('the byte encoders write 10,000 bytes as hex and base64url exactly as Node.js does', () => {
   const bytes = Uint8Array.from({ length: 10_000 }, (_, n) => (n * 31) >> 3);
-  expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
+  expect(bytes.toHex()).toBe(Buffer.from(bytes).toString('hex'));
   expect(toBase64Url(bytes)).toBe(Buffer.from(bytes).toString('base64url'));
 });
 

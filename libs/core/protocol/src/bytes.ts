@@ -1,8 +1,5 @@
 import { checkUnicode, utf8Bytes, utf8Text } from './utf8';
 
-/** Encodes bytes as lower-case hexadecimal text. */
-export const toHex = (bytes: Uint8Array): string => bytes.toHex();
-
 /** Decodes hexadecimal text in either case. Throws a RangeError for an odd length or an invalid character. */
 export function fromHex(text: string): Uint8Array {
   try {

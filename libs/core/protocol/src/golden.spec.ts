@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import nacl from 'tweetnacl';
 import { encodeBatch, proveEnvelope, requestCount, type Batch } from './log/batch';
-import { asciiBytes, asciiText, fromHex, toBase64Url, toHex } from './bytes';
+import { asciiBytes, asciiText, fromHex, toBase64Url } from './bytes';
 import { blockDigest } from './log/block';
 import {
   chainHeaders,
@@ -71,7 +71,7 @@ const signed = new Map<string, Uint8Array>();
 const ed25519: KeyRing = {
   publicKey: (name) => pairOf(name).publicKey,
   sign(name, bytes) {
-    const key = `${name} ${toHex(bytes)}`;
+    const key = `${name} ${bytes.toHex()}`;
     const signature = signed.get(key) ?? nacl.sign.detached(bytes, pairOf(name).secretKey);
     signed.set(key, signature);
     return signature;
@@ -137,7 +137,7 @@ const isBatch = (value: object): value is Batch => 'envelopes' in value && 'time
 function readable(value: unknown): unknown {
   if (typeof value === 'bigint') return value.toString();
   if (typeof value !== 'object' || value === null) return value ?? null;
-  if (value instanceof Uint8Array) return toHex(value);
+  if (value instanceof Uint8Array) return value.toHex();
   if (Array.isArray(value)) return value.map(readable);
   if (isEnvelope(value)) return { envelope_id: value.id };
   if (isBatch(value)) return { time: value.time, envelopes: readable(value.envelopes) };
@@ -155,7 +155,7 @@ const readableEnvelope = ({ signer, firstNonce, requests, signature }: Envelope)
     value: asciiText(request.value),
     metadata: asciiText(request.metadata),
   })),
-  signature: toHex(signature),
+  signature: signature.toHex(),
 });
 
 const signedBy = (
@@ -166,8 +166,8 @@ const signedBy = (
 ): GoldenSignature => ({
   signer: `n${String(statement.sender)}`,
   what,
-  signing_bytes: toHex(statementBytes(by.domain, statement)),
-  signature: toHex(signature),
+  signing_bytes: statementBytes(by.domain, statement).toHex(),
+  signature: signature.toHex(),
 });
 
 const statementOf = ({ kind, epoch, view: at, sequence: slot, digest, sender }: Signed): Statement => ({
@@ -232,8 +232,8 @@ function messageGolden({ name, description, message, by }: GoldenSample): [strin
     name,
     description,
     fields: readable(fields),
-    hex: toHex(encodeMessage(message)),
-    payload: toHex(encodePayload(message)),
+    hex: encodeMessage(message).toHex(),
+    payload: encodePayload(message).toHex(),
     digest: message.digest,
     signatures: signaturesOf(message, by),
   };
@@ -245,9 +245,9 @@ function envelopeGolden(name: string, description: string, envelope: Envelope, b
     name,
     description,
     fields: readableEnvelope(envelope),
-    hex: toHex(envelope.bytes),
-    body: toHex(encodeEnvelopeBody(envelope)),
-    body_hash: toHex(envelope.bodyHash),
+    hex: envelope.bytes.toHex(),
+    body: encodeEnvelopeBody(envelope).toHex(),
+    body_hash: envelope.bodyHash.toHex(),
     envelope_id: envelope.id,
     signer_key: envelope.signerKey,
     proposal_ids: envelope.requests.map((_, index) => proposalId(envelope, index)),
@@ -255,8 +255,8 @@ function envelopeGolden(name: string, description: string, envelope: Envelope, b
       {
         signer: envelope.signer.kind === 'client' ? 'client' : envelope.signer.nodeId,
         what: 'envelope',
-        signing_bytes: toHex(envelopeSigningBytes(by.id, envelope.bodyHash)),
-        signature: toHex(envelope.signature),
+        signing_bytes: envelopeSigningBytes(by.id, envelope.bodyHash).toHex(),
+        signature: envelope.signature.toHex(),
       } satisfies GoldenSignature,
     ],
   };
@@ -266,7 +266,7 @@ function envelopeGolden(name: string, description: string, envelope: Envelope, b
 const written = (write: (writer: Writer) => void): string => {
   const writer = new Writer();
   write(writer);
-  return toHex(writer.bytes());
+  return writer.bytes().toHex();
 };
 
 function chainGolden(): [string, Golden] {
@@ -311,7 +311,7 @@ function aggregateGoldens(): [string, Golden][] {
   const certificate = summing.commitCertificate(slot, [0, 2, 3]);
   const { sender: _, ...said } = summing.statement('commit', 0, slot);
   const vote = summing.signMessage(2, { kind: 'commit', ...sequenced(slot) }) as Signed<Commit>;
-  const signing = toHex(sharedStatementBytes(summing.domain, said));
+  const signing = sharedStatementBytes(summing.domain, said).toHex();
   return [
     [
       'genesis-aggregate.json',
@@ -344,8 +344,8 @@ function aggregateGoldens(): [string, Golden][] {
         name: 'commit with a share',
         description: "The COMMIT of n2 that is part of certificate-commit-aggregate.json: its payload is n2's share.",
         fields: readable(vote),
-        hex: toHex(encodeMessage(vote)),
-        payload: toHex(encodePayload(vote)),
+        hex: encodeMessage(vote).toHex(),
+        payload: encodePayload(vote).toHex(),
         signing_bytes: signing,
       },
     ],
@@ -421,7 +421,7 @@ function swarmGoldens(): [string, Golden][] {
         name: 'epoch table',
         description: 'Canonical bytes of the first epoch of genesis.json.',
         fields: readable(genesis.table),
-        hex: toHex(table),
+        hex: table.toHex(),
         table_hash: committee.hash,
       },
     ],
@@ -451,7 +451,7 @@ function swarmGoldens(): [string, Golden][] {
         name: 'statement',
         description: 'What n3 signs when it commits to the null batch at sequence 1 in view 2.',
         fields: { swarm_id: domain.swarmId, table_hash: domain.tableHash, ...(readable(statement) as object) },
-        hex: toHex(statementBytes(domain, statement)),
+        hex: statementBytes(domain, statement).toHex(),
         signatures: [signedBy('commit', statement, swarm.sign(statement))],
       },
     ],
@@ -462,8 +462,8 @@ function swarmGoldens(): [string, Golden][] {
         description: 'Seeds of the Ed25519 keys that signed all files: RFC 8032 private keys, for tests only.',
         fields: [...memberNames(4), 'client'].map((name) => ({
           name,
-          seed: toHex(seedOf(name)),
-          public_key: toHex(ed25519.publicKey(name)),
+          seed: seedOf(name).toHex(),
+          public_key: ed25519.publicKey(name).toHex(),
         })),
         null_digest: NULL_DIGEST,
       },
@@ -478,7 +478,7 @@ function batchGolden(): [string, Golden] {
     name: 'batch',
     description: 'The two envelopes of envelope-gateway.json and envelope-client.json.',
     fields: readable(batch),
-    hex: toHex(encodeBatch(batch)),
+    hex: encodeBatch(batch).toHex(),
     digest: batch.digest,
     requests: requestCount(batch),
     proof: { envelope_id: client!.id, ...(readable(proof) as object) },
@@ -505,9 +505,9 @@ function packedGolden(): [string, Golden] {
   const golden: Golden = {
     name: 'packed prePrepare',
     description: 'The message of message-pre-prepare.json, packed. Another stream may stand for the same payload.',
-    fields: { inflated_bytes: encodePayload(message).length, stream: toHex(STREAM) },
-    hex: toHex(packed),
-    payload: toHex(inflateRawSync(STREAM)),
+    fields: { inflated_bytes: encodePayload(message).length, stream: STREAM.toHex() },
+    hex: packed.toHex(),
+    payload: inflateRawSync(STREAM).toHex(),
   };
   return ['packed-pre-prepare.json', golden];
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
-import { asciiBytes, concatBytes, toHex } from './bytes';
+import { asciiBytes, concatBytes } from './bytes';
 import { portableHash } from './portable-hash';
 import {
   digestBytes,
@@ -40,11 +40,11 @@ const sha256 = (...parts: (string | Uint8Array)[]): string => {
 };
 
 it('portableHash computes SHA-256', async () => {
-  expect(toHex(portableHash(asciiBytes('abc')))).toBe(
+  expect(portableHash(asciiBytes('abc')).toHex()).toBe(
     'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
   );
   await fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => expect(toHex(portableHash(bytes))).toBe(sha256(bytes))),
+    fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => expect(portableHash(bytes).toHex()).toBe(sha256(bytes))),
   );
 });
 
@@ -55,7 +55,7 @@ it.each(PURPOSES)(
       fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 4 }), (parts) => {
         const expected = sha256(`concordat/1 ${purpose}\n`, ...parts);
         expect(purposeDigest(portableHash, purpose, ...parts)).toBe(expected);
-        expect(toHex(purposeHash(portableHash, purpose, concatBytes(...parts)))).toBe(expected);
+        expect(purposeHash(portableHash, purpose, concatBytes(...parts)).toHex()).toBe(expected);
       }),
       { numRuns: 20 },
     );
@@ -78,7 +78,7 @@ it('a digest round-trips through its byte form', async () => {
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (bytes) => {
       const text = digestOfBytes(bytes);
       expect(digest(text)).toBe(text);
-      expect(toHex(digestBytes(text))).toBe(toHex(bytes));
+      expect(digestBytes(text).toHex()).toBe(bytes.toHex());
     }),
   );
   expect(() => digestOfBytes(new Uint8Array(31))).toThrow(RangeError);

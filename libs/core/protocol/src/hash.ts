@@ -1,4 +1,4 @@
-import { asciiBytes, fromHex, toHex } from './bytes';
+import { asciiBytes, fromHex } from './bytes';
 import type { Digest } from './ids';
 
 /**
@@ -61,7 +61,7 @@ export function purposeHash(hash: Hash, purpose: HashPurpose, ...parts: readonly
 
 /** Returns the result of `purposeHash` as a hexadecimal Digest. */
 export function purposeDigest(hash: Hash, purpose: HashPurpose, ...parts: readonly Uint8Array[]): Digest {
-  return toHex(purposeHash(hash, purpose, ...parts)) as Digest;
+  return purposeHash(hash, purpose, ...parts).toHex() as Digest;
 }
 
 /** Converts a Digest to its 32 bytes. */
@@ -70,7 +70,7 @@ export const digestBytes = (value: Digest): Uint8Array => fromHex(value);
 /** Converts 32 bytes to a Digest. Throws a RangeError for any other length. */
 export function digestOfBytes(bytes: Uint8Array): Digest {
   if (bytes.length !== 32) throw new RangeError(`a digest must have 32 bytes, not ${String(bytes.length)}`);
-  return toHex(bytes) as Digest;
+  return bytes.toHex() as Digest;
 }
 
 /**

@@ -7,7 +7,7 @@ export {
   isAccessProof,
 } from './transport/access-proof';
 export { bareToken, bearerProtocol, tokenOfProtocol } from './transport/bearer-protocol';
-export { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url, toHex } from './bytes';
+export { asciiBytes, asciiText, concatBytes, equalBytes, fromBase64Url, fromHex, toBase64Url } from './bytes';
 export { pooledBytes } from './pooled-bytes';
 export { utf8Bytes, utf8Length, utf8Text } from './utf8';
 export {
@@ -382,10 +382,8 @@ export {
   type TableStep,
 } from './system/table-change';
 export { dropOldest } from './bounded';
-export { merged } from './merged';
 export { DAY_MS } from './durations';
 export { errorMessage } from './error-message';
-export { getOrInsert } from './get-or-insert';
 export { isRecord } from './is-record';
 export { tryParseJson, unlessError, unlessThrown } from './unless-thrown';
 export { sumOf } from './sum';

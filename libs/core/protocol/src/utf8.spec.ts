@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { fromHex, toHex } from './bytes';
+import { fromHex } from './bytes';
 import { utf8Bytes, utf8Length, utf8Text } from './utf8';
 
 describe('the UTF-8 codec', () => {
@@ -7,7 +7,7 @@ describe('the UTF-8 codec', () => {
     await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const bytes = utf8Bytes(text);
-        expect(toHex(bytes)).toBe(Buffer.from(text, 'utf8').toString('hex'));
+        expect(bytes.toHex()).toBe(Buffer.from(text, 'utf8').toString('hex'));
         expect(utf8Text(bytes)).toBe(text);
       }),
     );
@@ -22,7 +22,7 @@ describe('the UTF-8 codec', () => {
   });
 
   it('returns bytes that a later call does not change', () =>
-    expect(['ab', 'cd'].map(utf8Bytes).map(toHex)).toEqual(['6162', '6364']));
+    expect(['ab', 'cd'].map(utf8Bytes).map((each) => each.toHex())).toEqual(['6162', '6364']));
 
   it('keeps a byte order mark at the start of a text', () => expect(utf8Text(fromHex('efbbbf61'))).toBe('\ufeffa'));
 

@@ -1,4 +1,4 @@
-import { fromHex, getOrInsert, nodeHash, toHex, type Hash } from '@concordat/protocol';
+import { fromHex, nodeHash, type Hash } from '@concordat/protocol';
 import { subtreeWidths, type LogTree } from './log-tree';
 import type { KeptEntry, PruningReceipt } from './receipt';
 import { consistencyRanges, isComplete, pathSteps, type LeafRange, type PathStep } from './tree-ranges';
@@ -34,7 +34,7 @@ export class ArchiveProver {
     private readonly receipts: readonly PruningReceipt[],
     private readonly size: number,
   ) {
-    this.root = toHex(tree.root(size));
+    this.root = tree.root(size).toHex();
   }
 
   /** Returns the entry with a proof for the later size. Throws a RangeError if a receipt is missing. */
@@ -49,7 +49,7 @@ export class ArchiveProver {
 
   private siblingOf(step: PathStep): string {
     const key = step.sibling.join();
-    return getOrInsert(this.siblings, key, () => toHex(this.compute(step)));
+    return this.siblings.getOrInsertComputed(key, () => this.compute(step).toHex());
   }
 
   private compute({ sibling, parent }: PathStep): Uint8Array {

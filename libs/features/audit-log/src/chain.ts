@@ -1,4 +1,4 @@
-import { fromHex, toHex, type Hash } from '@concordat/protocol';
+import { fromHex, type Hash } from '@concordat/protocol';
 import { ShapeError, validated } from '@concordat/protocol/checks';
 import { ENTRY_BYTES_MAX, entryLeaf, entryShape, entryText, NO_ENTRY, type LogEntry, type LogEvent } from './entry';
 import { LogTree, type TreeBase } from './log-tree';
@@ -46,7 +46,7 @@ export class LogChain {
     const text = entryText({ index: this.size, previous: this.last, at, critical, event });
     const leaf = entryLeaf(text);
     if (leaf.length > ENTRY_BYTES_MAX) throw new RangeError(`the entry is too long: ${String(leaf.length)} bytes`);
-    this.last = toHex(this.tree.append(leaf));
+    this.last = this.tree.append(leaf).toHex();
     return text;
   }
 
@@ -55,12 +55,12 @@ export class LogChain {
    * has been verified.
    */
   adopt(text: string): void {
-    this.last = toHex(this.tree.append(entryLeaf(text)));
+    this.last = this.tree.append(entryLeaf(text)).toHex();
   }
 
   /** Appends a damaged entry, given its hex leaf hash. */
   skip(leaf: string): void {
-    this.last = toHex(this.tree.appendHash(fromHex(leaf)));
+    this.last = this.tree.appendHash(fromHex(leaf)).toHex();
   }
 
   /**
@@ -72,7 +72,7 @@ export class LogChain {
     if (typeof entry === 'string') return wrong(entry);
     if (entry.index !== this.size) return wrong(`found entry ${String(entry.index)} at this position`);
     if (entry.previous !== this.last) return wrong('its `previous` hash does not match the preceding entry');
-    this.last = toHex(this.tree.append(entryLeaf(text)));
+    this.last = this.tree.append(entryLeaf(text)).toHex();
     return entry;
   }
 }

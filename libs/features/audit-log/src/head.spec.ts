@@ -1,4 +1,4 @@
-import { portableHash as hash, toHex, utf8Bytes } from '@concordat/protocol';
+import { portableHash as hash, utf8Bytes } from '@concordat/protocol';
 import { encodeGrowth, validateGrowth, validateHead, readGrowth, type LogGrowth } from './head';
 import { appointed, headOf, logOf, NOW, signerOf, SWARM_ID, verify } from './testing/log';
 
@@ -7,7 +7,7 @@ const basis = { hash, swarmId: SWARM_ID, operators: [signerOf('operator').public
 const growth: LogGrowth = {
   head: headOf(chain),
   appointment: appointed(),
-  proof: chain.tree.consistency(4).map(toHex),
+  proof: chain.tree.consistency(4).map((bytes) => bytes.toHex()),
 };
 
 describe('a request to record an audit log head (size and Merkle root)', () => {

@@ -1,4 +1,4 @@
-import { portableHash as hash, toHex } from '@concordat/protocol';
+import { portableHash as hash } from '@concordat/protocol';
 import { LogChain, type ChainBase } from './chain';
 import { baseOf, validateReceipts, isIncluded, pruningReceipt, type PruningReceipt } from './receipt';
 import { decision, headOf, logOf, NOW, signerOf, SWARM_ID } from './testing/log';
@@ -30,7 +30,13 @@ describe('an audit log whose oldest entries were pruned', () => {
   });
 
   it('still has a valid Merkle inclusion proof for a saved copy of a pruned entry', () => {
-    const kept = { size: 7, root: first.root, index: 5, path: chain.tree.path(5, 7).map(toHex), entry: texts[5]! };
+    const kept = {
+      size: 7,
+      root: first.root,
+      index: 5,
+      path: chain.tree.path(5, 7).map((bytes) => bytes.toHex()),
+      entry: texts[5]!,
+    };
     expect(isIncluded(hash, kept)).toBe(true);
     expect(isIncluded(hash, { ...kept, entry: texts[4]! })).toBe(false);
   });

@@ -1,5 +1,5 @@
 import { signedShape, signValue, type KeySigner, type Signed } from '@concordat/guards';
-import { fromHex, toHex, verifyMerklePath, type Digest, type Hash } from '@concordat/protocol';
+import { fromHex, verifyMerklePath, type Digest, type Hash } from '@concordat/protocol';
 import { canonicalInteger, type Checked, hexDigest, id, list, record, string } from '@concordat/protocol/checks';
 import type { ChainBase, LogChain } from './chain';
 import { ENTRY_BYTES_MAX, entryLeaf } from './entry';
@@ -41,11 +41,11 @@ export function pruningReceipt(
   signer: KeySigner,
 ): Signed<PruningReceipt> {
   const { tree } = chain;
-  const previous = toHex(tree.leaf(pruning.size - 1));
+  const previous = tree.leaf(pruning.size - 1).toHex();
   const earlier = tree.base.size;
-  const root = toHex(tree.root(pruning.size));
-  const roots = tree.baseAt(pruning.size).roots.map(toHex);
-  const growth = earlier === 0 ? [] : tree.consistency(earlier, pruning.size).map(toHex);
+  const root = tree.root(pruning.size).toHex();
+  const roots = tree.baseAt(pruning.size).roots.map((bytes) => bytes.toHex());
+  const growth = earlier === 0 ? [] : tree.consistency(earlier, pruning.size).map((bytes) => bytes.toHex());
   return signValue('log-pruning', swarmId, { log, root, roots, growth, previous, ...pruning }, signer);
 }
 
@@ -56,7 +56,7 @@ export function pruningReceipt(
 export function baseOf(hash: Hash, { size, root, roots, previous }: PruningReceipt): ChainBase | string {
   const base = { size, roots: roots.map(fromHex), previous };
   try {
-    return toHex(new LogTree(hash, base).root()) === root ? base : 'the root does not match the subtree roots';
+    return new LogTree(hash, base).root().toHex() === root ? base : 'the root does not match the subtree roots';
   } catch (error) {
     if (error instanceof RangeError) return error.message;
     throw error;

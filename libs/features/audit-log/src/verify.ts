@@ -1,4 +1,4 @@
-import { toHex, type Hash } from '@concordat/protocol';
+import type { Hash } from '@concordat/protocol';
 import { FIRST, isChainError, LogChain, type ChainBase, type ChainError } from './chain';
 import type { Placeholder } from './damage';
 import type { LogHead } from './head';
@@ -71,7 +71,7 @@ export class ChainVerifier {
     const { chain, heads } = this;
     const mismatch = validateAgainstHeads(chain, last === undefined ? heads : [...heads, last]);
     return mismatch === undefined
-      ? { holds: true, size: chain.size, root: toHex(chain.tree.root()) }
+      ? { holds: true, size: chain.size, root: chain.tree.root().toHex() }
       : { holds: false, ...mismatch };
   }
 }
@@ -86,7 +86,7 @@ export function validateAgainstHeads({ tree, size }: LogChain, heads: KnownHeads
     const wrong = (reason: string): ChainError => ({ index: Math.min(size, head.size), reason });
     if (head.size > size)
       return wrong(`the log ends here, but a known log head shows that it had ${String(head.size)} entries`);
-    if (toHex(tree.root(head.size)) !== head.root)
+    if (tree.root(head.size).toHex() !== head.root)
       return wrong(`the first ${String(head.size)} entries do not match the root of a known head`);
   }
   return undefined;

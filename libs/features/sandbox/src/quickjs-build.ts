@@ -1,6 +1,5 @@
 // Everything that is specific to one binary: QuickJS 2025-09-13, as built by quickjs-emscripten 0.32.0. The build has
 // minified its names; the package's emscripten-module.mjs shows what each name means.
-import { toHex } from '@concordat/protocol';
 import { fail, StoreRefusal } from '@concordat/shared-state';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { crash, limitReached, SANDBOX_LIMITS } from './limits';
@@ -20,7 +19,7 @@ const LOCAL_TIME_BYTES = 40;
 
 /** Verifies the binary, and returns its instrumented form. */
 export function instrumentQuickJs(binary: Uint8Array): Uint8Array {
-  const found = toHex(sha256(binary));
+  const found = sha256(binary).toHex();
   if (found !== BINARY_SHA256)
     throw new Error(`QuickJS has the SHA-256 hash ${found} instead of ${BINARY_SHA256}: install Concordat again`);
   // The allocator refuses about 4 GiB without asking the host. The engine would then throw an error that can be caught.

@@ -1,4 +1,4 @@
-import { toBase64Url, toHex, utf8Bytes, ZERO_DIGEST } from '@concordat/protocol';
+import { toBase64Url, utf8Bytes, ZERO_DIGEST } from '@concordat/protocol';
 import { replacementBytes } from './clients/client-record';
 import type { WatchQuestion } from './history';
 import { operationNames } from './operations/table';
@@ -38,7 +38,7 @@ it('the history records every audited operation once, with its caller', () => {
     ['operator', { op: 'halt', scope: 'all' }],
     ['operator', { op: 'resume', scope: 'all' }],
     ['operator', { op: 'deploy_app', app: 'a', code: '{}', callers: 'anybody' }],
-    ['operator', { op: 'rollback_app', app: 'a', version: 1, sha256: toHex(basisIn(5).hash(utf8Bytes('first'))) }],
+    ['operator', { op: 'rollback_app', app: 'a', version: 1, sha256: basisIn(5).hash(utf8Bytes('first')).toHex() }],
     ['operator', { op: 'pause_app', app: 'a' }],
     ['operator', { op: 'resume_app', app: 'a' }],
     ['operator', { op: 'restore_app', app: 'a', digest: ZERO_DIGEST, keys: 0, bytes: 0 }],

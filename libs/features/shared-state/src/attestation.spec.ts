@@ -1,4 +1,4 @@
-import { digest, toBase64Url, toHex } from '@concordat/protocol';
+import { digest, toBase64Url } from '@concordat/protocol';
 import { attestedBytes, isAttested } from './index';
 import { basisOf, signatureOf } from './testing/bench';
 
@@ -36,7 +36,7 @@ describe("members' signatures on a response", () => {
       attestedBytes(hash, swarmId, { envelope: 'b' }, [{ revision: 1 }]),
       attestedBytes(hash, swarmId, { envelope: 'a' }, [{ revision: 2 }]),
     ];
-    expect(new Set(all.map(toHex)).size).toBe(all.length);
+    expect(new Set(all.map((each) => each.toHex())).size).toBe(all.length);
   });
 
   it("do not depend on the order of the response's fields", () => {

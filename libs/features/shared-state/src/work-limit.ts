@@ -1,4 +1,4 @@
-import { getOrInsert, utf8Length } from '@concordat/protocol';
+import { utf8Length } from '@concordat/protocol';
 import { runsCode } from './applications/run-observer';
 import { BOUNDS } from './limits';
 import { isRead, operationEntry } from './operations/table';
@@ -149,7 +149,7 @@ export class BatchLimits {
   }
 
   private ofApp(name: string, max: Cost): Limiter {
-    return getOrInsert(this.byApp, name, () => new WorkLimit('batch', max));
+    return this.byApp.getOrInsertComputed(name, () => new WorkLimit('batch', max));
   }
 
   private totalWithGuarantee(parts: number): Limiter {

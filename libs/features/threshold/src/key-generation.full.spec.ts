@@ -1,4 +1,4 @@
-import { digest, toHex } from '@concordat/protocol';
+import { digest } from '@concordat/protocol';
 import { ristretto255 } from '@noble/curves/ed25519.js';
 import { sha512 } from '@noble/hashes/sha2.js';
 import * as fc from 'fast-check';
@@ -49,8 +49,8 @@ describe("distributed key generation from dealings (each member's encrypted secr
       return generation.key();
     };
     expect(run([1, 2])).toEqual(run([1, 2, 3]));
-    expect(toHex(good(run([1, 2])).transcript)).not.toBe(toHex(good(run([2, 1])).transcript));
-    expect(toHex(good(run([1, 3])).transcript)).not.toBe(toHex(good(run([1, 2])).transcript));
+    expect(good(run([1, 2])).transcript.toHex()).not.toBe(good(run([2, 1])).transcript.toHex());
+    expect(good(run([1, 3])).transcript.toHex()).not.toBe(good(run([1, 2])).transcript.toHex());
     expect(run([1])).toBeUndefined();
   });
 

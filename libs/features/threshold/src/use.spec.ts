@@ -1,6 +1,5 @@
 import { createRequire } from 'node:module';
 import type * as Blst from '@chainsafe/blst';
-import { toHex } from '@concordat/protocol';
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { makeDealing } from './dealing';
@@ -92,20 +91,20 @@ it('threshold keys, dealings, partial signatures and partial decryptions match f
   const { key, shares } = keyOf(instanceFor(blsGroup, 4, 1, 3));
   const ballots = keyOf(instanceFor(ristrettoGroup, 4, 1, 2));
   const sealed = encryptPoint(ballots.key, ristrettoGroup.base, 5n);
-  expect(toHex(blsGroup.encode(key.publicKey))).toBe(
+  expect(blsGroup.encode(key.publicKey).toHex()).toBe(
     '8f681be3a562bb11c1ab795ee654b962682ae9fbbc0fb0962c22bfe595f228054818ce66112124b213ff7e7b9121442f',
   );
-  expect(toHex(key.transcript.slice(0, 16))).toBe('bc158b3b00e5f1ee7c0bb70c24d76c49');
-  expect(toHex(ristrettoGroup.encode(ballots.key.publicKey))).toBe(
+  expect(key.transcript.slice(0, 16).toHex()).toBe('bc158b3b00e5f1ee7c0bb70c24d76c49');
+  expect(ristrettoGroup.encode(ballots.key.publicKey).toHex()).toBe(
     '003ce25c448047b6eaf421e1dd1f882b769ffbd85055b05052df9708cf95e678',
   );
-  expect(toHex(signPartially(shares[0]!, new Uint8Array(1)))).toBe(
+  expect(signPartially(shares[0]!, new Uint8Array(1)).toHex()).toBe(
     '0102010001a5da4e92d02b62292af2c0199e25f8ecfa6d524cfc3edc3ba3207bb377a75e92d654057adaff4eb237ccb5c67f3a79c406a1cba6b5aff43b8f3b6b72d14f431dc0f09e901a2ffd2347efdefb7088ca499ef13aa469018cca70ed702b2b5b130b',
   );
-  expect(toHex(good(decryptPartially(ballots.key, ballots.shares[0]!, sealed)))).toBe(
+  expect(good(decryptPartially(ballots.key, ballots.shares[0]!, sealed)).toHex()).toBe(
     '0103020001229fcc142c522a5dbf0cf3e2f34e71b4b740f05c94055501dcec89fc6fa733280418664997610d8ad86a48068e0ed04610f5a9037b8f5d01a82104a535841cf0037ba50b9bf556ba29015f390d113509472f3ad77fdacf1471c23c9f3fb45723',
   );
-  expect(toHex(sha256(makeDealing(instanceFor(ristrettoGroup, 4, 1, 2), 1, filled(1))))).toBe(
+  expect(sha256(makeDealing(instanceFor(ristrettoGroup, 4, 1, 2), 1, filled(1))).toHex()).toBe(
     '2600c70d9a990b9f0ee192d189b4dc6213487f82b71d933a34e6ebc2bfe4ad0f',
   );
 });

@@ -6,7 +6,6 @@ import {
   decodePayload,
   decodeTransportFrame,
   envelopeSigningBytes,
-  getOrInsert,
   invariant,
   isRejection,
   LayoutError,
@@ -129,7 +128,8 @@ export function createMessageVerifier(options: MessageVerifierOptions): MessageV
   const scheme = committee.table.signatureScheme;
   invariant(suite.name === scheme, `the signature suite is ${suite.name}, but the swarm uses ${scheme}`);
   const domains = new WeakMap<Committee, SigningDomain>();
-  const domainOf = (of: Committee): SigningDomain => getOrInsert(domains, of, () => ({ swarmId, tableHash: of.hash }));
+  const domainOf = (of: Committee): SigningDomain =>
+    domains.getOrInsertComputed(of, () => ({ swarmId, tableHash: of.hash }));
   const verifiedEnvelopes = new RecentCache<true>(options.envelopeCacheMax);
   const verifiedVotes = new RecentCache<true>(VOTES_IN_SLOT_MAX * committee.n * committee.table.windowSize);
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { getOrInsert, type SignatureScheme } from '@concordat/protocol';
+import type { SignatureScheme } from '@concordat/protocol';
 import { SEED_BYTES, type Ed25519Backend } from './ed25519/backend';
 import { fastestEd25519 } from './ed25519/fastest';
 import { createRsaPssSuite } from './rsa-pss';
@@ -28,5 +28,5 @@ const suites = new Map<SignatureScheme, SignatureSuite>();
  * parsed keys.
  */
 export function signatureSuite(scheme: SignatureScheme): SignatureSuite {
-  return getOrInsert(suites, scheme, () => (scheme === 'ed25519' ? createEd25519Suite() : createRsaPssSuite()));
+  return suites.getOrInsertComputed(scheme, () => (scheme === 'ed25519' ? createEd25519Suite() : createRsaPssSuite()));
 }

@@ -1,7 +1,6 @@
 import type { CommittedBlock, ReplicaState } from '@concordat/consensus';
 import {
   isRejection,
-  merged,
   ORDINARY_CATEGORIES,
   proposalId,
   reject,
@@ -173,11 +172,11 @@ export class Gateway {
     if (noSpace !== undefined) {
       // The retry of an executed envelope needs no space, and must receive the earlier outcome.
       const earlier = await this.ports.executionOf(envelope);
-      return earlier === undefined ? noSpace : merged(ids, { submission: { envelope, executed: earlier } });
+      return earlier === undefined ? noSpace : { ...ids, submission: { envelope, executed: earlier } };
     }
     const submission = this.proposals.open(envelope);
     const rejection = await this.submitToPool(envelope);
-    if (rejection === undefined) return merged(ids, { submission });
+    if (rejection === undefined) return { ...ids, submission };
     // A client that lost the response may submit the identical envelope again, and must then receive the earlier
     // outcome. The pool rejects such a retry as `nonce_used` if the requests were decided. If they expired or were
     // refused, no nonce was used, and the pool rejects the retry as `redundant`.
@@ -185,9 +184,9 @@ export class Gateway {
     const executed = isKnown ? await this.ports.executionOf(envelope) : undefined;
     // The envelope is not executed yet, but is already in the pool, from an earlier submission or from another member.
     // Let the caller wait for that copy.
-    if (executed === undefined && rejection.code === 'redundant') return merged(ids, { submission });
+    if (executed === undefined && rejection.code === 'redundant') return { ...ids, submission };
     this.proposals.drop(envelope.id);
-    return executed === undefined ? rejection : merged(ids, { submission: { envelope, executed } });
+    return executed === undefined ? rejection : { ...ids, submission: { envelope, executed } };
   }
 
   /** Stops counting the nonces of an executed block's envelopes as outstanding (see `NonceSpan`). */

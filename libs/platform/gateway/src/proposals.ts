@@ -1,5 +1,5 @@
 import type { CommittedBlock, RequestedChange } from '@concordat/consensus';
-import { type Digest, type Envelope, getOrInsert, type Millis, type ProposalKey, type View } from '@concordat/protocol';
+import type { Digest, Envelope, Millis, ProposalKey, View } from '@concordat/protocol';
 import { DURATION_UNKNOWN } from '@concordat/records';
 
 /** An envelope that this member has decided and executed. */
@@ -129,7 +129,7 @@ export class Proposals {
    */
   open(envelope: Envelope): Submission {
     this.track(envelope);
-    return getOrInsert(this.submissions, envelope.id, () => new OpenSubmission(envelope));
+    return this.submissions.getOrInsertComputed(envelope.id, () => new OpenSubmission(envelope));
   }
 
   /** Forgets a rejected envelope, and resolves its waiters with undefined. */

@@ -30,7 +30,6 @@ import {
   swarmDecisionBytes,
   swarmId,
   swarmKeyClaimBytes,
-  toHex,
   view,
   wireLimits,
   type CommitChain,
@@ -107,8 +106,8 @@ function signedBy(
     explained: all.map(({ sender, bytes, signature }) => ({
       signer: `n${String(sender)}`,
       what: about.kind,
-      signing_bytes: toHex(bytes),
-      signature: toHex(signature),
+      signing_bytes: bytes.toHex(),
+      signature: signature.toHex(),
     })),
   };
 }
@@ -230,7 +229,7 @@ const votes = signedBy(
   LINEAR_ID,
 );
 
-const integer = (text: string): bigint => BigInt(`0x${toHex(portableHash(asciiBytes(text)))}`);
+const integer = (text: string): bigint => BigInt(`0x${portableHash(asciiBytes(text)).toHex()}`);
 /** Returns a plain BLS signature, by removing the five-byte header of a partial signature. */
 const signBls = (share: KeyShare, bytes: Uint8Array): Uint8Array => signPartially(share, bytes).slice(5);
 
@@ -290,8 +289,8 @@ const explained = (signed: readonly Signed[]): readonly Signature[] =>
   signed.map(({ signer, what, bytes, signature }) => ({
     signer,
     what,
-    signing_bytes: toHex(bytes),
-    signature: toHex(signature),
+    signing_bytes: bytes.toHex(),
+    signature: signature.toHex(),
   }));
 
 const goldens: Readonly<Record<string, unknown>> = {
@@ -323,7 +322,7 @@ const goldens: Readonly<Record<string, unknown>> = {
       requestIndex: 1,
     }),
     signatures: [
-      { signer: 'n0, n1, n3', what: 'commit', signing_bytes: toHex(sharedBytes), signature: toHex(aggregate) },
+      { signer: 'n0, n1, n3', what: 'commit', signing_bytes: sharedBytes.toHex(), signature: aggregate.toHex() },
     ],
   },
   'decision-hotstuff.json': {
@@ -401,8 +400,8 @@ const goldens: Readonly<Record<string, unknown>> = {
     signatures: claims.map(({ sender, signature }) => ({
       signer: `n${String(sender)}`,
       what: 'claim',
-      signing_bytes: toHex(claimed),
-      signature: toHex(signature),
+      signing_bytes: claimed.toHex(),
+      signature: signature.toHex(),
     })),
   },
   'decision-compact.json': {
@@ -410,7 +409,7 @@ const goldens: Readonly<Record<string, unknown>> = {
     description: 'The decision of decision-epoch-1.json under the signature of the key in swarm-key.json.',
     fields: compactDecision(decidedInSecond, 1, swarmSignature),
     signatures: [
-      { signer: 'swarm', what: 'decision', signing_bytes: toHex(exported), signature: toHex(swarmSignature) },
+      { signer: 'swarm', what: 'decision', signing_bytes: exported.toHex(), signature: swarmSignature.toHex() },
     ],
   },
   ...goldenEvidence({ committee: second, swarmId: SWARM_ID, batch: batch.digest, sign }),

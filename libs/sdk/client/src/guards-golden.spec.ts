@@ -10,7 +10,7 @@ import {
   type Signed,
   type Threat,
 } from '@concordat/guards';
-import { asciiBytes, canonicalJson, genesisFromJson, portableHash, swarmId, toHex } from '@concordat/protocol';
+import { asciiBytes, canonicalJson, genesisFromJson, portableHash, swarmId } from '@concordat/protocol';
 import nacl from 'tweetnacl';
 
 /*
@@ -29,7 +29,7 @@ const signerOf = (name: string): KeySigner => {
   return { publicKey: pair.publicKey, sign: (bytes) => nacl.sign.detached(bytes, pair.secretKey) };
 };
 const explained = (signer: string, what: Purpose, { value, signature }: Signed<unknown>) => ({
-  ...{ signer, what, signing_bytes: toHex(signingBytes(what, SWARM_ID, value)) },
+  ...{ signer, what, signing_bytes: signingBytes(what, SWARM_ID, value).toHex() },
   signature: Buffer.from(signature, 'base64url').toString('hex'),
 });
 
@@ -65,7 +65,7 @@ function logOfGuard() {
     );
     return JSON.parse(text) as unknown;
   });
-  const head = signHead(SWARM_ID, { log: 'logger', size: 3, root: toHex(chain.tree.root(3)) }, signerOf('logger'));
+  const head = signHead(SWARM_ID, { log: 'logger', size: 3, root: chain.tree.root(3).toHex() }, signerOf('logger'));
   return {
     name: 'log of a memory-logger',
     description:

@@ -9,7 +9,6 @@ import {
   genesisToJson,
   operatorFieldsOf,
   PROTOCOL_VERSION,
-  toHex,
   type CertificateForm,
   type EngineName,
   type Genesis,
@@ -75,7 +74,7 @@ export function createGenesis(options: {
       ...(batchRequestsMax === undefined ? {} : { batchRequestsMax }),
       ...(batchBytesMax === undefined ? {} : { batchBytesMax }),
     });
-    const random = digest(toHex(randomBytes(32)));
+    const random = digest(randomBytes(32).toHex());
     return {
       swarm,
       random,

@@ -2,7 +2,7 @@ import { LogChain, type LogHead, signHead } from '@concordat/audit-log';
 import { EPOCH_CHAIN_FORMAT } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, signValue } from '@concordat/guards';
-import { nodeId, swarmId, toHex } from '@concordat/protocol';
+import { nodeId, swarmId } from '@concordat/protocol';
 import { createGenesis, type HttpApi } from '@concordat/tooling';
 import { listOmissions, listWarnings } from './list-summary';
 import { checkList, fetchedValues } from './ticket-list';
@@ -15,7 +15,7 @@ const genesis = createGenesis({ swarm: 'test', scheme: 'ed25519', members, opera
 const id = swarmId(nativeHash, genesis);
 const chain = new LogChain(nativeHash);
 for (const from of [1, 2, 3, 4, 5]) chain.append({ kind: 'gap', from, through: from }, 0, false);
-const headAt = (size: number): LogHead => ({ log: 'logger', size, root: toHex(chain.tree.root(size)) });
+const headAt = (size: number): LogHead => ({ log: 'logger', size, root: chain.tree.root(size).toHex() });
 
 /** The responses of a logger to all three operations, for an empty list of its first four entries. */
 const respond = (_name: string, { from = 0, to = 0 } = {}) =>
@@ -26,7 +26,7 @@ const respond = (_name: string, { from = 0, to = 0 } = {}) =>
     epochs: { format: EPOCH_CHAIN_FORMAT, swarm_id: id, changes: [] },
     page: signValue('log-tickets', id, { root: headAt(4).root, query: {}, from: 0, next: 4, indexes: [] }, signer),
     entries: [],
-    proof: to === 0 ? [] : chain.tree.consistency(from, to).map(toHex),
+    proof: to === 0 ? [] : chain.tree.consistency(from, to).map((bytes) => bytes.toHex()),
   });
 const api = { call: respond } as unknown as HttpApi;
 const check = (head: LogHead, query = {}) =>

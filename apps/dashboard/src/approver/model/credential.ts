@@ -1,4 +1,4 @@
-import { concatBytes, type Digest, fromBase64Url, portableHash, toBase64Url, toHex } from '@concordat/protocol';
+import { concatBytes, type Digest, fromBase64Url, portableHash, toBase64Url } from '@concordat/protocol';
 import { type PasskeyAlgorithm, passkeyId } from '@concordat/shared-state';
 import { decodePartialCBOR } from '@levischuck/tiny-cbor';
 import { ProblemError } from './problems';
@@ -41,4 +41,4 @@ export function createdPasskeyId(attestationObject: string, party: string, origi
 
 /** The authenticator has stored the user handle since the enrolment, so a server cannot present another genesis later. */
 export const isHandleOf = (swarmId: Digest, userHandle: string): boolean =>
-  toHex(fromBase64Url(userHandle).subarray(0, SWARM_PREFIX_BYTES)) === swarmId.slice(0, 2 * SWARM_PREFIX_BYTES);
+  fromBase64Url(userHandle).subarray(0, SWARM_PREFIX_BYTES).toHex() === swarmId.slice(0, 2 * SWARM_PREFIX_BYTES);

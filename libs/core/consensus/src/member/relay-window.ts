@@ -1,4 +1,4 @@
-import { getOrInsert, type Digest, type Envelope } from '@concordat/protocol';
+import type { Digest, Envelope } from '@concordat/protocol';
 import type { Context } from './context';
 import { Throughput } from './throughput';
 
@@ -25,7 +25,7 @@ export class RelayWindow {
       return true;
     }
     this.context.pool.hold(envelope.id);
-    getOrInsert(this.held, envelope.signerKey, () => new Set<Digest>()).add(envelope.id);
+    this.held.getOrInsertComputed(envelope.signerKey, () => new Set<Digest>()).add(envelope.id);
     return false;
   }
 

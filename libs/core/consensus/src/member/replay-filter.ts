@@ -1,4 +1,4 @@
-import { reject, toHex, type Fetch, type Rejection, type Status } from '@concordat/protocol';
+import { reject, type Fetch, type Rejection, type Status } from '@concordat/protocol';
 
 /**
  * The size of the window of message numbers that may arrive out of order. STATUS and FETCH messages can overtake each
@@ -49,7 +49,7 @@ export class ReplayFilter {
    * message is a replay or is out of date.
    */
   take(publicKey: Uint8Array, { kind, number }: Pick<Status | Fetch, 'kind' | 'number'>): Rejection | undefined {
-    const key = toHex(publicKey);
+    const key = publicKey.toHex();
     const seen = this.windowsByKey.get(key);
     if (seen === undefined) {
       this.windowsByKey.set(key, { highest: number, taken: 1n, newestStatus: kind === 'status' ? number : 0n });

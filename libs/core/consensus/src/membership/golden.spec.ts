@@ -16,7 +16,6 @@ import {
   provenKey,
   swarmId,
   toBase64Url,
-  toHex,
   utf8Text,
   type Epoch,
   type EpochTable,
@@ -80,7 +79,7 @@ const goldenOf = (name: string, description: string, operation: Operation, more:
   operation,
   ...more,
   canonical: canonicalJson(operation),
-  signing_bytes: toHex(operationBytes(SWARM_ID, operation)),
+  signing_bytes: operationBytes(SWARM_ID, operation).toHex(),
   signers: QUORUM,
   value: utf8Text(
     encodeSystemRequest({
@@ -96,10 +95,10 @@ const goldens: [file: string, golden: Golden][] = [
     'system-request-join.json',
     goldenOf('join', 'n4 joins, as a quorum of the members approved; executed at sequence 9.', joining, {
       new_key: {
-        seed: toHex(portableHash(asciiBytes('concordat golden key of n4'))),
-        public_key: toHex(claim.publicKey),
+        seed: portableHash(asciiBytes('concordat golden key of n4')).toHex(),
+        public_key: claim.publicKey.toHex(),
       },
-      proof_bytes: toHex(joinProofBytes(SWARM_ID, claim)),
+      proof_bytes: joinProofBytes(SWARM_ID, claim).toHex(),
     }),
   ],
   [

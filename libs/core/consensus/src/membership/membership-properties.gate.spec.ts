@@ -1,12 +1,5 @@
 import * as fc from 'fast-check';
-import {
-  checkEpochTable,
-  encodeEpochTable,
-  faultsTolerated,
-  toHex,
-  type Operation,
-  type Sequence,
-} from '@concordat/protocol';
+import { checkEpochTable, encodeEpochTable, faultsTolerated, type Operation, type Sequence } from '@concordat/protocol';
 import {
   approvedBy,
   isolateOf,
@@ -124,7 +117,7 @@ const schedule = fc
   }));
 
 const stateOf = (membership: Membership): string =>
-  `${toHex(writtenBy(membership))} ${membership.next === undefined ? '' : toHex(encodeEpochTable(membership.next))}`;
+  `${writtenBy(membership).toHex()} ${membership.next === undefined ? '' : encodeEpochTable(membership.next).toHex()}`;
 
 it('the random generator yields at least 10 accepted membership operations of each kind', async () => {
   const accepted = new Map<string, number>();

@@ -1,7 +1,6 @@
 import type { Committee } from '../epochs/committee';
 import type { MemberIndex, Sequence } from '../ids';
 import type { Statement } from '../messages/kinds';
-import { merged } from '../merged';
 import { reject, type Rejection } from '../messages/rejection';
 
 /** One member's signature inside a certificate. */
@@ -117,7 +116,7 @@ export function checkSignatureList(
   const tooLight = checkSigners(committee, what, senders, alreadySigned);
   if (tooLight !== undefined) return tooLight;
   for (const { sender, signature } of signatures) {
-    if (!verify(merged(fields, { epoch, sender }), signature)) {
+    if (!verify({ ...fields, epoch, sender }, signature)) {
       return reject('bad_certificate', `${what}: signature of member ${String(sender)} is invalid`);
     }
   }
@@ -142,7 +141,7 @@ export function checkQuorumSignatures(
   const failed =
     checkSequenceInEpoch(committee, what, fields.sequence) ?? checkSigners(committee, what, signatures.signers);
   if (failed !== undefined) return failed;
-  return by.verifyAggregate(merged(fields, { epoch: committee.epoch }), signatures)
+  return by.verifyAggregate({ ...fields, epoch: committee.epoch }, signatures)
     ? undefined
     : reject('bad_certificate', `${what}: the aggregate signature is invalid`);
 }

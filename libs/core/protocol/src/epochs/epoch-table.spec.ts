@@ -1,5 +1,4 @@
 import * as fc from 'fast-check';
-import { toHex } from '../bytes';
 import {
   checkEpochTable,
   EpochTableError,
@@ -204,7 +203,7 @@ describe('the binary encoding of a member table (cluster configuration)', () => 
       ],
       operators: [new Uint8Array(32).fill(0x66)],
     };
-    expect(toHex(encodeEpochTable(small))).toBe(
+    expect(encodeEpochTable(small).toHex()).toBe(
       [
         '0000000000000003', // epoch
         '0000000000030000', // base_sequence
@@ -230,8 +229,9 @@ describe('the binary encoding of a member table (cluster configuration)', () => 
       thresholdKey: true,
       members: [{ ...member!, bls: blsKey(0x76) }],
     };
-    expect(toHex(encodeEpochTable(keyed))).toBe(
-      toHex(encodeEpochTable(small))
+    expect(encodeEpochTable(keyed).toHex()).toBe(
+      encodeEpochTable(small)
+        .toHex()
         .replace('0101010101', '0101020103')
         .replace('0103677075', `0103677075${'77'.repeat(48 + 96)}`),
     );

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { canonicalJson } from './canonical-json';
-import { toHex } from '../bytes';
 import { utf8Bytes } from '../utf8';
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
@@ -19,7 +18,7 @@ describe('canonical JSON (RFC 8785)', () => {
       String.raw`{"literals":[null,true,false],"numbers":[333333333.3333333,1e+30,4.5,0.002,1e-27],` +
         String.raw`"string":"€$\u000f\nA'B\"\\\\\"/"}`,
     );
-    expect(toHex(utf8Bytes(canonical))).toBe(
+    expect(utf8Bytes(canonical).toHex()).toBe(
       '7b226c69746572616c73223a5b6e756c6c2c747275652c66616c73655d2c226e756d62657273223a5b3333333333333333332e33333333' +
         '3333332c31652b33302c342e352c302e3030322c31652d32375d2c22737472696e67223a22e282ac245c75303030665c6e412742' +
         '5c225c5c5c5c5c222f227d',

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { concatBytes, toHex } from '../bytes';
+import { concatBytes } from '../bytes';
 import {
   createBatch,
   decodeBatch,
@@ -53,7 +53,7 @@ it('the batch encoding matches the specification', () => {
   const envelope = envelopeOf(1, 0);
   const batch = createBatch(portableHash, millis(0x0102), [envelope]);
   const length = envelope.bytes.length.toString(16).padStart(8, '0');
-  expect(toHex(encodeBatch(batch))).toBe(`0100000000000001020001${length}${toHex(envelope.bytes)}`);
+  expect(encodeBatch(batch).toHex()).toBe(`0100000000000001020001${length}${envelope.bytes.toHex()}`);
 });
 
 it("a batch's digest covers its timestamp, and the number and ids of its signed request bundles", () => {
@@ -63,7 +63,7 @@ it("a batch's digest covers its timestamp, and the number and ids of its signed 
     portableHash(concatBytes(Uint8Array.of(1), left, right));
   const head = leaf(new Writer().u64(5).u16(2).bytes());
   const expected = node(node(head, leaf(digestBytes(a.id))), leaf(digestBytes(b.id)));
-  expect(createBatch(portableHash, millis(5), [a, b]).digest).toBe(toHex(expected));
+  expect(createBatch(portableHash, millis(5), [a, b]).digest).toBe(expected.toHex());
   const digests = [
     createBatch(portableHash, millis(5), [a, b]),
     createBatch(portableHash, millis(6), [a, b]),

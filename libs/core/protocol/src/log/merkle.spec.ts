@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
-import { fromHex, toHex } from '../bytes';
+import { fromHex } from '../bytes';
 import { portableHash } from '../portable-hash';
 import { merklePath, merkleRoot, MerkleTree, verifyMerklePath } from './merkle';
 
@@ -24,7 +24,7 @@ const ROOTS = [
 
 it.each(ROOTS.map((root, count) => ({ root, count })))(
   'the computed Merkle root matches the reference value for a tree of $count leaves',
-  ({ root, count }) => expect(toHex(merkleRoot(portableHash, LEAVES.slice(0, count)))).toBe(root),
+  ({ root, count }) => expect(merkleRoot(portableHash, LEAVES.slice(0, count)).toHex()).toBe(root),
 );
 
 /**
@@ -51,7 +51,7 @@ const leavesOf = (count: number): Uint8Array[] =>
 it('merkleRoot matches an independent implementation for up to 70 leaves', () => {
   for (let count = 0; count <= 70; count++) {
     const leaves = leavesOf(count);
-    expect(toHex(merkleRoot(portableHash, leaves))).toBe(rootByLevels(leaves).toString('hex'));
+    expect(merkleRoot(portableHash, leaves).toHex()).toBe(rootByLevels(leaves).toString('hex'));
   }
 });
 

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { asciiBytes, concatBytes, toBase64Url, toHex } from '../bytes';
+import { asciiBytes, concatBytes, toBase64Url } from '../bytes';
 import { portableHash } from '../portable-hash';
 import { purposeDigest, purposeHash } from '../hash';
 import { millis, nodeId, view, type Millis } from '../ids';
@@ -93,8 +93,8 @@ it('the id, body hash and signer key of an envelope (signed group of requests) a
   const bytes = encodeEnvelopeBody({ signer: client, firstNonce: 5n, requests: [someRequest('a')] });
   const envelope = decode(concatBytes(bytes, Uint8Array.of(0, 2, 7, 7)));
   expect(envelope.id).toBe(purposeDigest(portableHash, 'envelope', envelope.bytes));
-  expect(toHex(envelope.bodyHash)).toBe(purposeDigest(portableHash, 'envelope-body', bytes));
-  expect(toHex(envelopeBodyHash(portableHash, bytes))).toBe(toHex(envelope.bodyHash));
+  expect(envelope.bodyHash.toHex()).toBe(purposeDigest(portableHash, 'envelope-body', bytes));
+  expect(envelopeBodyHash(portableHash, bytes).toHex()).toBe(envelope.bodyHash.toHex());
   expect(envelope.signerKey).toBe(`c:${toBase64Url(purposeHash(portableHash, 'client', client.publicKey))}`);
   expect(Array.from(envelope.signature)).toEqual([7, 7]);
 });
@@ -109,10 +109,10 @@ it('the encoding of an envelope (signed group of requests) matches the specifica
     expiresAt: millis(0x010203),
   };
   const tail = ['0000000000010203', '05', '03', '0170', '000000027b7d', '00077b2261223a317d'].join('');
-  expect(toHex(encodeEnvelopeBody({ signer: gateway, firstNonce: NONCE_MAX, requests: [request] }))).toBe(
+  expect(encodeEnvelopeBody({ signer: gateway, firstNonce: NONCE_MAX, requests: [request] }).toHex()).toBe(
     ['01', '02', '026e31', '0000000000000003', 'ffffffffffffffff', '0001', tail].join(''),
   );
-  expect(toHex(encodeEnvelopeBody({ signer: client, firstNonce: 1n, requests: [request] }))).toBe(
+  expect(encodeEnvelopeBody({ signer: client, firstNonce: 1n, requests: [request] }).toHex()).toBe(
     ['01', '01', '0020', '09'.repeat(32), '0000000000000001', '0001', tail].join(''),
   );
 });

@@ -7,7 +7,6 @@ import { MEMBERS_MAX, SIGNATURE_BYTES } from '../epochs/epoch-table';
 import { isId, type Digest, type MemberIndex, type NodeId, type Sequence, type View } from '../ids';
 import type { Statement } from './kinds';
 import { readMemberSet, writeMemberSet } from '../epochs/member-set';
-import { merged } from '../merged';
 import {
   FETCH_CHUNKS_MAX,
   FETCH_ITEMS_MAX,
@@ -112,7 +111,8 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
   const announced = reader.left % DIGEST_BYTES === 0 ? {} : { quietIntervalMs: readQuietInterval(reader) };
   const reported = reader.left === 0 ? {} : { stateDigest: reader.digest() };
   reader.end();
-  return merged(statement, {
+  return {
+    ...statement,
     number,
     promisedView,
     stableSequence,
@@ -124,7 +124,7 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
     unheard,
     ...announced,
     ...reported,
-  });
+  };
 }
 
 function readQuietInterval(reader: Reader): number {

@@ -1,7 +1,7 @@
 import { BROKER_PAYLOAD_BYTES } from '../transport/broker';
 import * as fc from 'fast-check';
 import { encodeBatch } from '../log/batch';
-import { equalBytes, toHex } from '../bytes';
+import { equalBytes } from '../bytes';
 import { checkpointDigest } from '../certificates/certificates';
 import {
   readCheckpointCertificate,
@@ -84,7 +84,7 @@ describe('the consensus message codec', () => {
     const bytes = encodeMessage(message);
     const read = open(bytes, by.limits);
     expect(read).toEqual(message);
-    expect(toHex(encodeMessage(read as Signed))).toBe(toHex(bytes));
+    expect(encodeMessage(read as Signed).toHex()).toBe(bytes.toHex());
     expect(bytes).toHaveLength(PAYLOAD_AT + encodePayload(message).length);
   });
 
@@ -158,7 +158,7 @@ describe('the consensus message codec', () => {
 it('the message header matches the specification', () => {
   const statement = { epoch: swarm.committee.epoch, view: view(0x0102), sequence: sequence(0x030405) };
   const message = { ...sampleMessage(swarm, 'commit'), ...statement, signature: Uint8Array.of(7, 8) };
-  expect(toHex(encodeMessage(message))).toBe(
+  expect(encodeMessage(message).toHex()).toBe(
     ['01', '03', '0000000000000000', '0002', '0000000000000102', '0000000000030405', message.digest, '00020708'].join(
       '',
     ),
@@ -206,7 +206,7 @@ describe('decoding the frame (header and raw payload) of a consensus message', (
     const { kind, epoch, view: at, sequence: slot, digest, sender } = commit;
     expect(frame.statement).toEqual({ kind, epoch, view: at, sequence: slot, digest, sender });
     expect(Array.from(frame.payload)).toEqual([1, 2, 3]);
-    expect(toHex(frame.signature)).toBe(toHex(commit.signature));
+    expect(frame.signature.toHex()).toBe(commit.signature.toHex());
   });
 });
 

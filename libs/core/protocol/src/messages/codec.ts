@@ -18,7 +18,6 @@ import { NULL_DIGEST, purposeDigest, type Hash } from '../hash';
 import { decodeEpochTable, encodeEpochTable } from '../epochs/epoch-table-codec';
 import { headerOf, readProposal, readStable, readSyncInfo, readTimeout, writeLinear } from './linear-codec';
 import type { Digest, Epoch, MemberIndex, Sequence, View } from '../ids';
-import { merged } from '../merged';
 import {
   MESSAGE_KINDS,
   type Content,
@@ -222,7 +221,7 @@ export function decodePayload(
     const digest = digestOf(hash, message, payload);
     if (digest !== undefined && digest !== statement.digest)
       return reject('bad_digest', `${statement.kind}: the digest does not match the content`);
-    return merged(message, { signature });
+    return { ...message, signature };
   } catch (error) {
     return malformed(error);
   }
@@ -290,17 +289,17 @@ function readPayload(
       return statement as Content;
     case 'commit':
     case 'vote':
-      return merged(statement as Statement<'commit' | 'vote'>, readShare(reader));
+      return { ...(statement as Statement<'commit' | 'vote'>), ...readShare(reader) };
     case 'prePrepare': {
       const batch = readOptionalBatch(hash, payload, limits, known);
       if (batch !== undefined && statement.digest === NULL_DIGEST)
         throw new LayoutError('the PRE-PREPARE has the digest of the null batch, but contains a batch');
-      return merged(statement, { kind: 'prePrepare', batch });
+      return { ...statement, kind: 'prePrepare', batch };
     }
     case 'checkpoint': {
       zero(statement.view, 'view');
       const content = readContent(reader);
-      return merged(statement, { kind: 'checkpoint', content, ...readShare(reader) });
+      return { ...statement, kind: 'checkpoint', content, ...readShare(reader) };
     }
     case 'viewChange':
       return readViewChange(reader, { ...statement, kind: 'viewChange' }, limits);
@@ -315,14 +314,14 @@ function readPayload(
       const table = decodeEpochTable(reader.long(payload.length));
       const certificate = readCheckpointCertificate(reader, ANY_EPOCH_LIMITS);
       reader.end();
-      return merged(statement, { kind: 'epochChange', change: { table, certificate } });
+      return { ...statement, kind: 'epochChange', change: { table, certificate } };
     }
     case 'snapshot':
       return readSnapshot(reader, { ...statement, kind: 'snapshot' });
     case 'chunk':
       return readChunk(reader, { ...statement, kind: 'chunk' });
     case 'batch':
-      return merged(statement, { kind: 'batch', batch: decodeBatch(hash, payload, limits) });
+      return { ...statement, kind: 'batch', batch: decodeBatch(hash, payload, limits) };
     case 'decided': {
       const certificate = readCommitCertificate(reader, limits);
       if (certificate.view !== statement.view || certificate.sequence !== statement.sequence)
@@ -330,7 +329,7 @@ function readPayload(
       const batch = readOptionalBatch(hash, reader.raw(reader.left), limits, known);
       if ((batch?.digest ?? NULL_DIGEST) !== certificate.digest)
         throw new LayoutError('the batch does not match the digest in the certificate');
-      return merged(statement, { kind: 'decided', certificate, batch });
+      return { ...statement, kind: 'decided', certificate, batch };
     }
     case 'proposal':
       return readProposal(hash, reader, { ...statement, kind: 'proposal' }, limits, known);
@@ -351,7 +350,7 @@ function readPayload(
         envelopes.push(decodeEnvelope(hash, reader.long(limits.envelopeBytesMax).slice(), limits, known));
       }
       reader.end();
-      return merged(statement, { kind: 'requests', envelopes });
+      return { ...statement, kind: 'requests', envelopes };
     }
   }
 }
@@ -394,11 +393,11 @@ function readViewChange(reader: Reader, statement: Statement<'viewChange'>, limi
     return slots;
   };
   const prepared = readSlots('prepared', 'prepared certificates', () => readPreparedCertificate(reader, limits));
-  if (reader.left === 0) return merged(statement, { stable, prepared });
+  if (reader.left === 0) return { ...statement, stable, prepared };
   const votes = readSlots('voted', 'votes', () => readLastVote(reader));
   if (votes.length === 0) throw new LayoutError('an empty list of votes must be omitted');
   reader.end();
-  return merged(statement, { stable, prepared, votes });
+  return { ...statement, stable, prepared, votes };
 }
 
 function readNewView(reader: Reader, statement: Statement<'newView'>, limits: WireLimits): Content {
@@ -423,5 +422,5 @@ function readNewView(reader: Reader, statement: Statement<'newView'>, limits: Wi
     entries.push({ sequence, digest: reader.digest(), signature: reader.short(limits.signatureBytesMax) });
   }
   reader.end();
-  return merged(statement, { viewChanges, entries });
+  return { ...statement, viewChanges, entries };
 }

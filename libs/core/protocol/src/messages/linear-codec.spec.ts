@@ -1,5 +1,4 @@
 import { encodeBatch } from '../log/batch';
-import { toHex } from '../bytes';
 import { writeCheckpointCertificate } from '../certificates/certificate-codec';
 import { UNDECIDED_MAX } from '../certificates/certificates';
 import { decodePayload, payloadDigest } from './codec';
@@ -105,7 +104,11 @@ function open(kind: MessageKind, payload: Uint8Array, change: Partial<Statement>
   let digest = payloadDigest(portableHash, said, payload);
   if (kind === 'timeout') digest = forgedTimeout({ view: 5, digest: NULL_DIGEST });
   if (kind === 'proposal')
-    digest = forgedBlock({ ...said, parent: { view: 5, digest: NULL_DIGEST }, batch: toHex(payload.subarray(40, 72)) });
+    digest = forgedBlock({
+      ...said,
+      parent: { view: 5, digest: NULL_DIGEST },
+      batch: payload.subarray(40, 72).toHex(),
+    });
   const frame = { statement: { ...said, digest }, signature: new Uint8Array(64), payload };
   const read = decodePayload(portableHash, frame, swarm.limits);
   return isRejection(read) ? read.code : 'accepted';

@@ -16,7 +16,6 @@ import {
 import { NULL_DIGEST, type Hash } from '../hash';
 import type { MemberIndex, Sequence, View } from '../ids';
 import type { Statement } from './kinds';
-import { merged } from '../merged';
 import type { BlockProposal, StableProof, SyncInfo, Timeout } from './messages';
 
 import type { KnownEnvelopes } from '../log/envelope';
@@ -120,7 +119,7 @@ export function readProposal(
   const batch = rest.length === 0 ? undefined : decodeBatch(hash, rest, limits, known);
   if ((batch?.digest ?? NULL_DIGEST) !== batchDigest)
     throw new LayoutError('the batch does not match the block header');
-  return merged(statement, { parent, batchDigest, ...proof, batch });
+  return { ...statement, parent, batchDigest, ...proof, batch };
 }
 
 /** Decodes a TIMEOUT. Throws a LayoutError on malformed input. */
@@ -128,14 +127,14 @@ export function readTimeout(reader: Reader, statement: Statement<'timeout'>, lim
   const highest = readReference(reader);
   const proof = readViewProof(reader, limits);
   reader.end();
-  return merged(statement, { highest, ...proof });
+  return { ...statement, highest, ...proof };
 }
 
 /** Decodes a SYNC-INFO. Throws a LayoutError on malformed input. */
 export function readSyncInfo(reader: Reader, statement: Statement<'syncInfo'>, limits: CertificateLimits): SyncInfo {
   const proof = readViewProof(reader, limits);
   reader.end();
-  return merged(statement, { ...proof });
+  return { ...statement, ...proof };
 }
 
 /** Decodes a STABLE. Throws a LayoutError on malformed input. */
@@ -144,5 +143,5 @@ export function readStable(reader: Reader, statement: Statement<'stable'>, limit
   reader.end();
   if (certificate.sequence !== statement.sequence)
     throw new LayoutError("the certificate's sequence differs from the message's sequence");
-  return merged(statement, { certificate });
+  return { ...statement, certificate };
 }

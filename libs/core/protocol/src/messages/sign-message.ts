@@ -2,7 +2,6 @@ import { checkpointDigest, type CheckpointContent } from '../certificates/certif
 import { encodePayload, payloadDigest } from './codec';
 import type { Hash } from '../hash';
 import type { Digest, Epoch, MemberIndex, Sequence, View } from '../ids';
-import { merged } from '../merged';
 import type {
   Checkpoint,
   Commit,
@@ -68,7 +67,7 @@ export interface MessageSigner {
 /** Completes and signs a draft. Each entry of a NEW-VIEW is first signed as a PRE-PREPARE (Spec §3.4). */
 export function signMessage(signer: MessageSigner, draft: Draft): Signed {
   const content = complete(signer, draft);
-  return merged(content, { signature: signer.sign(content) });
+  return { ...content, signature: signer.sign(content) };
 }
 
 function complete(signer: MessageSigner, draft: Draft): Content {
@@ -78,13 +77,13 @@ function complete(signer: MessageSigner, draft: Draft): Content {
     case 'prepare':
     case 'proposal':
     case 'timeout':
-      return merged(draft, { epoch, sender });
+      return { ...draft, epoch, sender };
     case 'commit':
     case 'vote':
-      return withShare(signer, merged(draft, { epoch, sender }));
+      return withShare(signer, { ...draft, epoch, sender });
     case 'checkpoint': {
       const digest = checkpointDigest(hash, draft.sequence, draft.content);
-      return withShare(signer, merged(draft, { epoch, sender, view: 0 as View, digest }));
+      return withShare(signer, { ...draft, epoch, sender, view: 0 as View, digest });
     }
     case 'newView': {
       const entries = draft.entries.map(({ sequence, digest }) => ({
@@ -92,20 +91,20 @@ function complete(signer: MessageSigner, draft: Draft): Content {
         digest,
         signature: signer.sign({ kind: 'prePrepare', epoch, view: draft.view, sequence, digest, sender }),
       }));
-      return withPayloadDigest(hash, merged(draft, { entries, epoch, sender }));
+      return withPayloadDigest(hash, { ...draft, entries, epoch, sender });
     }
     case 'status':
     case 'fetch':
-      return withPayloadDigest(hash, merged(draft, { number: signer.nextNumber(), epoch, sender }));
+      return withPayloadDigest(hash, { ...draft, number: signer.nextNumber(), epoch, sender });
     default:
-      return withPayloadDigest(hash, merged(draft, { epoch, sender }));
+      return withPayloadDigest(hash, { ...draft, epoch, sender });
   }
 }
 
 function withShare<C extends Commit | Vote | Checkpoint>({ share }: MessageSigner, vote: C): C {
   if (share === undefined) return vote;
   const { kind, epoch, view, sequence, digest } = vote;
-  return merged(vote, { share: share({ kind, epoch, view, sequence, digest }) });
+  return { ...vote, share: share({ kind, epoch, view, sequence, digest }) };
 }
 
 type Digested = ContentOf<Plain | Numbered | 'newView'>;
@@ -113,6 +112,6 @@ type Undigested = Digested extends infer C ? (C extends Digested ? Omit<C, 'dige
 
 function withPayloadDigest(hash: Hash, content: Undigested): Content {
   // The digest is not part of the payload, so this placeholder does not affect the hash.
-  const shaped = merged(content, { digest: '' as Digest });
+  const shaped = { ...content, digest: '' as Digest };
   return { ...shaped, digest: payloadDigest(hash, shaped, encodePayload(shaped)) };
 }

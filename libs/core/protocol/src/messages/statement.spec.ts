@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { asciiBytes, concatBytes, fromHex, toHex } from '../bytes';
+import { asciiBytes, concatBytes, fromHex } from '../bytes';
 import { epoch, memberIndex, sequence, view, type Digest } from '../ids';
 import { EVIDENCE_KINDS, MESSAGE_KINDS, type MessageKind, type Statement } from './messages';
 import { envelopeSigningBytes, statementBytes, type SigningDomain } from './statement';
@@ -35,9 +35,9 @@ const statement: Statement = {
 it('a statement (the signed header of a consensus message) has the 145-byte layout of the specification', () => {
   const bytes = statementBytes(domain, statement);
   expect(bytes).toHaveLength(145);
-  expect(toHex(bytes)).toBe(
+  expect(bytes.toHex()).toBe(
     [
-      toHex(asciiBytes('concordat/1 statement\n')),
+      asciiBytes('concordat/1 statement\n').toHex(),
       domain.swarmId,
       domain.tableHash,
       '03',
@@ -56,7 +56,7 @@ it('the bytes to sign are equal only for equal message headers and signing domai
     fc.property(anyDomain, anyStatement, anyDomain, anyStatement, (domainA, a, domainB, b) => {
       const same = JSON.stringify([domainA, a]) === JSON.stringify([domainB, b]);
       if (same) equal++;
-      expect(toHex(statementBytes(domainA, a)) === toHex(statementBytes(domainB, b))).toBe(same);
+      expect(statementBytes(domainA, a).toHex() === statementBytes(domainB, b).toHex()).toBe(same);
     }),
   );
   expect(equal).toBeLessThan(100);
@@ -78,27 +78,29 @@ it('the bytes to sign change with every field of the message header and its sign
     [domain, { ...statement, sender: memberIndex(9) }],
   ];
   expect(Object.keys(statement)).toHaveLength(6);
-  expect(new Set(others.map(([at, said]) => toHex(statementBytes(at, said)))).size).toBe(others.length);
+  expect(new Set(others.map(([at, said]) => statementBytes(at, said).toHex())).size).toBe(others.length);
 });
 
 it('the bytes to sign ignore properties that are not fields of the message header', () => {
   const more = { ...statement, signature: new Uint8Array(64), batch: 'x' };
-  expect(toHex(statementBytes(domain, more))).toBe(toHex(statementBytes(domain, statement)));
+  expect(statementBytes(domain, more).toHex()).toBe(statementBytes(domain, statement).toHex());
 });
 
 it('the signed bytes of an envelope (group of requests) cover the cluster id and the body hash', () => {
   const bodyHash = fromHex(someDigest('body'));
   const bytes = envelopeSigningBytes(domain.swarmId, bodyHash);
-  expect(toHex(bytes)).toBe(toHex(concatBytes(asciiBytes('concordat/1 request\n'), fromHex(domain.swarmId), bodyHash)));
-  expect(toHex(envelopeSigningBytes(someDigest('other'), bodyHash))).not.toBe(toHex(bytes));
-  expect(toHex(envelopeSigningBytes(domain.swarmId, fromHex(someDigest('other'))))).not.toBe(toHex(bytes));
+  expect(bytes.toHex()).toBe(
+    concatBytes(asciiBytes('concordat/1 request\n'), fromHex(domain.swarmId), bodyHash).toHex(),
+  );
+  expect(envelopeSigningBytes(someDigest('other'), bodyHash).toHex()).not.toBe(bytes.toHex());
+  expect(envelopeSigningBytes(domain.swarmId, fromHex(someDigest('other'))).toHex()).not.toBe(bytes.toHex());
 });
 
 it('the signed bytes of a consensus message and of a group of requests are never a prefix of each other', async () => {
   await fc.assert(
     fc.property(anyDomain, anyStatement, anyDigest, (at, said, body) => {
-      const envelope = toHex(envelopeSigningBytes(at.swarmId, fromHex(body)));
-      const vote = toHex(statementBytes(at, said));
+      const envelope = envelopeSigningBytes(at.swarmId, fromHex(body)).toHex();
+      const vote = statementBytes(at, said).toHex();
       expect(vote.startsWith(envelope) || envelope.startsWith(vote)).toBe(false);
     }),
   );

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { asciiBytes, toBase64Url, toHex } from '../bytes';
+import { asciiBytes, toBase64Url } from '../bytes';
 import { utf8Bytes, utf8Text } from '../utf8';
 import { canonicalJson } from '../json/canonical-json';
 import { VALUE_BYTES_MAX } from '../log/request';
@@ -233,10 +233,10 @@ describe("parsing a request to change the cluster's membership or configuration"
 describe('the signed bytes in a membership change request', () => {
   it('are, for an approval, a domain separator, the cluster id and the change as canonical JSON', () => {
     const bytes = operationBytes(SWARM_ID, leaveOf(7, 'n1', 0));
-    expect(toHex(bytes)).toBe(
-      toHex(asciiBytes('concordat/1 operation\n')) +
+    expect(bytes.toHex()).toBe(
+      asciiBytes('concordat/1 operation\n').toHex() +
         SWARM_ID +
-        toHex(asciiBytes('{"f":0,"kind":"leave","node_id":"n1","nonce":7}')),
+        asciiBytes('{"f":0,"kind":"leave","node_id":"n1","nonce":7}').toHex(),
     );
   });
 
@@ -246,8 +246,8 @@ describe('the signed bytes in a membership change request', () => {
     const claim = { epoch, stableSequence: stable_sequence, nodeId: 'n9', publicKey } as unknown as Parameters<
       typeof joinProofBytes
     >[1];
-    expect(toHex(joinProofBytes(SWARM_ID, claim))).toBe(
-      `${toHex(asciiBytes('concordat/1 join\n'))}${SWARM_ID}0000000000000003000000000000010200026e39${toHex(publicKey)}`,
+    expect(joinProofBytes(SWARM_ID, claim).toHex()).toBe(
+      `${asciiBytes('concordat/1 join\n').toHex()}${SWARM_ID}0000000000000003000000000000010200026e39${publicKey.toHex()}`,
     );
   });
 });

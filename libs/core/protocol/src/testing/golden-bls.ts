@@ -1,5 +1,5 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js';
-import { asciiBytes, concatBytes, toHex } from '../bytes';
+import { asciiBytes, concatBytes } from '../bytes';
 import { portableHash } from '../portable-hash';
 import type { BlsRing } from './swarm';
 
@@ -8,7 +8,7 @@ const TAG = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_';
 
 /** Returns the secret scalar for a name: a SHA-256 hash modulo the group order. */
 const scalarOf = (name: string): bigint =>
-  BigInt(`0x${toHex(portableHash(asciiBytes(`concordat golden bls key of ${name}`)))}`) % fields.Fr.ORDER;
+  BigInt(`0x${portableHash(asciiBytes(`concordat golden bls key of ${name}`)).toHex()}`) % fields.Fr.ORDER;
 
 const sign = (name: string, bytes: Uint8Array): Uint8Array =>
   longSignatures.hash(bytes, TAG).multiply(scalarOf(name)).toBytes();

@@ -6,7 +6,7 @@ import {
   type Signed,
   type SignedAppointment,
 } from '@concordat/guards';
-import { asciiBytes, digest, equalBytes, portableHash, toHex } from '@concordat/protocol';
+import { asciiBytes, digest, equalBytes, portableHash } from '@concordat/protocol';
 import { LogChain } from '../chain';
 import type { LogEvent } from '../entry';
 import { signHead, type LogHead } from '../head';
@@ -36,7 +36,7 @@ export const appointed = (
 /** Returns a decision event. `batch` determines its batch digest. */
 export const decision = (sequence: number, batch = 'a'): LogEvent => ({
   kind: 'decision',
-  ...{ epoch: 0, sequence, view: 0, time: NOW + sequence, batch: toHex(portableHash(asciiBytes(batch))) },
+  ...{ epoch: 0, sequence, view: 0, time: NOW + sequence, batch: portableHash(asciiBytes(batch)).toHex() },
 });
 
 /** Returns a log with `count` decisions, and the text of each entry. */
@@ -50,4 +50,4 @@ export function logOf(count: number): { readonly chain: LogChain; readonly texts
 
 /** Returns the signed head of the log at `size` entries. */
 export const headOf = ({ tree }: LogChain, size = tree.size, log = 'logger'): Signed<LogHead> =>
-  signHead(SWARM_ID, { log, size, root: toHex(tree.root(size)) }, signerOf(log));
+  signHead(SWARM_ID, { log, size, root: tree.root(size).toHex() }, signerOf(log));

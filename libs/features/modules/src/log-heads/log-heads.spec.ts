@@ -6,7 +6,6 @@ import {
   asciiBytes,
   createBatch,
   portableHash as hash,
-  toHex,
   ZERO_DIGEST,
   Committee,
   type EpochTable,
@@ -27,7 +26,7 @@ const committee: Committee = testCommittee(4, { operators: [signerOf('operator')
 const UNTIL = 50_000;
 const event = (text: string): LogEvent => ({
   kind: 'proof',
-  ...{ proof: toHex(hash(asciiBytes(text))), member: 'n', fault: 'equivocation', epoch: 0 },
+  ...{ proof: hash(asciiBytes(text)).toHex(), member: 'n', fault: 'equivocation', epoch: 0 },
 });
 
 /** Returns a log of `size` entries. Different values of `past` give conflicting histories. */
@@ -67,11 +66,11 @@ function growthOf(
   const { tree } = logOf(size, past);
   const { publicKey } = signerOf(log);
   return encodeGrowth({
-    head: signHead(ZERO_DIGEST, { log: name, size, root: toHex(tree.root()) }, { ...signerOf(key), publicKey }),
+    head: signHead(ZERO_DIGEST, { log: name, size, root: tree.root().toHex() }, { ...signerOf(key), publicKey }),
     ...(hasAppointment && {
       appointment: appoint(ZERO_DIGEST, { nodeId: log, role: 'memory-logger', publicKey, until }, signerOf(by)),
     }),
-    proof: from === 0 ? [] : tree.consistency(from).map(toHex),
+    proof: from === 0 ? [] : tree.consistency(from).map((each) => each.toHex()),
   });
 }
 
@@ -103,7 +102,7 @@ describe("the replicated registry of audit logs' Merkle roots", () => {
   it("stores only a log's latest root, with the consensus sequence number at which it was recorded", () => {
     const bench = witnessed();
     expect(bench.ask(growthOf(9, { from: 4 }))).toBe('counts');
-    expect(bench.heads).toEqual([{ log: 'logger', size: 9, root: toHex(logOf(9).tree.root()), sequence: 2 }]);
+    expect(bench.heads).toEqual([{ log: 'logger', size: 9, root: logOf(9).tree.root().toHex(), sequence: 2 }]);
   });
 
   it('accepts a root submitted through a member, but not one submitted directly by a client', () => {

@@ -1,4 +1,4 @@
-import { hadFeature, toHex, utf8Bytes } from '@concordat/protocol';
+import { hadFeature, utf8Bytes } from '@concordat/protocol';
 import { fail, full, isFailure, type Failure } from '../results';
 import { AppData, type AppParts } from './app-data';
 import type { AppRecord } from './app-registry';
@@ -28,7 +28,7 @@ export class AppDeployments {
     }
     const { committee, hash } = this.runtime.basis();
     const version = request.sandbox ?? defaultSandbox(before, hadFeature(committee.table, 'sandboxVersions'));
-    const program = { code, sha256: toHex(hash(utf8Bytes(code))), ...(version > 1 && { sandbox: version }) };
+    const program = { code, sha256: hash(utf8Bytes(code)).toHex(), ...(version > 1 && { sandbox: version }) };
     const exported = this.runtime.load(name, program);
     if (isFailure(exported)) return exported;
     return {

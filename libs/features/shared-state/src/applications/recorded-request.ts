@@ -1,4 +1,4 @@
-import { toHex, utf8Bytes } from '@concordat/protocol';
+import { utf8Bytes } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import type { OperatorChange } from '../changes/types';
 import type { AppClients, DeployApp } from './types';
@@ -22,7 +22,7 @@ export function recordedRequest(
   const { code, callers, readers, ...terms } = request as typeof request & DeployApp;
   return {
     ...terms,
-    sha256: toHex(hash(utf8Bytes(code))),
+    sha256: hash(utf8Bytes(code)).toHex(),
     callers: recordedClients(callers),
     ...(readers !== undefined && { readers: recordedClients(readers) }),
   };

@@ -1,4 +1,4 @@
-import { toHex, utf8Bytes, utf8Length, type Hash } from '@concordat/protocol';
+import { utf8Bytes, utf8Length, type Hash } from '@concordat/protocol';
 import { isJson } from '../checks';
 import { keyBytes } from '../keys';
 import { ENTRY_HEAD_BYTES, storageKeyOf } from '../layout';
@@ -15,7 +15,7 @@ export interface RestorePlan {
 
 /** A page's digest covers the digest of the next page, so the first digest covers all data and its end. */
 export const pageDigest = (hash: Hash, { text, next = '' }: RestorePage): string =>
-  toHex(hash(utf8Bytes(`${next}\n${text}`)));
+  hash(utf8Bytes(`${next}\n${text}`)).toHex();
 
 /** Returns the bytes of the quota that these entries use. */
 export const storedBytes = (app: string, entries: readonly AppEntry[]): number =>

@@ -1,4 +1,3 @@
-import { toHex } from '@concordat/protocol';
 import { SPACES } from '../layout';
 import { basisIn, Bench, idOf } from '../testing/bench';
 import { admissionOf } from '../testing/client-bench';
@@ -30,7 +29,7 @@ function start(protocol: number): void {
 const storedItems = (): string[] =>
   [...(bench.state.commit()?.entries() ?? [])]
     .filter(([key]) => key[0] !== SPACES.pendingChange)
-    .map((entry) => entry.map(toHex).join());
+    .map((entry) => entry.map((bytes) => bytes.toHex()).join());
 
 beforeEach(() => start(5));
 

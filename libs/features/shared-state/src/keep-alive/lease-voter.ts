@@ -1,4 +1,4 @@
-import { toHex, type Committee } from '@concordat/protocol';
+import type { Committee } from '@concordat/protocol';
 import { hasEnoughExpiryVotes } from '../expiry';
 import { LeaseClock, REPEAT_MS, type Elapsed } from '../lease-clock';
 import type { Lease } from '../leases';
@@ -15,7 +15,7 @@ export interface VoterInput {
 
 /** If two epochs have equal values, each renewal quorum of one shares an honest member with each quorum of the other. */
 const quorumSystemOf = ({ table, f }: Committee): string =>
-  [f, table.weightedVoting, ...table.members.map(({ publicKey }) => toHex(publicKey))].join();
+  [f, table.weightedVoting, ...table.members.map(({ publicKey }) => publicKey.toHex())].join();
 
 /** Decides when one member votes to expire a lease, and which keep-alives it acknowledges (Spec §14.5, §14.12). */
 export class LeaseVoter {

@@ -1,4 +1,4 @@
-import { portableHash as hash, toBase64Url, toHex, ZERO_DIGEST } from '@concordat/protocol';
+import { portableHash as hash, toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
 import { voteChallenge } from './challenge';
 import { enrolmentCode, isPasskeyOrigin, matchesEnrolmentCode, passkeyId, relyingPartyOf } from './identity';
 
@@ -44,8 +44,8 @@ describe('the hashes of Spec §18', () => {
       toBase64Url(hash(Buffer.from('concordat/1 passkey\n["n0","https://a.example","ES256","AA"]'))),
     );
     const vote = { voter: 'v', revision: 9, ticket: 7, digest: 'd', cost_max: 5, approve: true };
-    expect(toHex(voteChallenge(hash, ZERO_DIGEST, vote))).toBe(
-      toHex(hash(Buffer.from(`concordat/1 passkey-vote\n${'\0'.repeat(32)}["v",9,7,"d",5,true,""]`))),
+    expect(voteChallenge(hash, ZERO_DIGEST, vote).toHex()).toBe(
+      hash(Buffer.from(`concordat/1 passkey-vote\n${'\0'.repeat(32)}["v",9,7,"d",5,true,""]`)).toHex(),
     );
   });
 });

@@ -1,4 +1,3 @@
-import { toHex } from '@concordat/protocol';
 import { pow } from '@noble/curves/abstract/modular.js';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { p256 } from '@noble/curves/nist.js';
@@ -23,7 +22,7 @@ function verifyRsa(key: Uint8Array, message: Uint8Array, signature: Uint8Array):
   const modulus = bytesToNumberBE(key);
   const value = bytesToNumberBE(signature);
   if (signature.length !== key.length || value >= modulus) return false;
-  const padded = `00${DIGEST_INFO}${toHex(sha256(message))}`.padStart(2 * (key.length - 2), 'f');
+  const padded = `00${DIGEST_INFO}${sha256(message).toHex()}`.padStart(2 * (key.length - 2), 'f');
   return pow(value, RSA.exponent, modulus) === BigInt(`0x01${padded}`);
 }
 

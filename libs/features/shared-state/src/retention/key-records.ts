@@ -1,4 +1,4 @@
-import { equalBytes, fromHex, invariant, Reader, utf8Bytes, toHex, Writer, type Hash } from '@concordat/protocol';
+import { equalBytes, fromHex, invariant, Reader, utf8Bytes, Writer, type Hash } from '@concordat/protocol';
 import { inSpace } from '../layout';
 import type { Store } from '../store';
 import { callerIdOf } from '../tickets/partial';
@@ -141,7 +141,7 @@ export class KeyRecords {
     const actionHash = reader.raw(HASH_BYTES);
     const run = this.store.tree.get(runKey(actionHash, id));
     invariant(run !== undefined, 'the action of a key record must be in the index');
-    const callerId = reader.left === 0 ? undefined : toHex(reader.raw(reader.left));
+    const callerId = reader.left === 0 ? undefined : reader.raw(reader.left).toHex();
     return { ...this.decodeRun(id, run), actionHash, callerId };
   }
 

@@ -1,4 +1,4 @@
-import { dropOldest, getOrInsert } from '@concordat/protocol';
+import { dropOldest } from '@concordat/protocol';
 import { decodeJson, encodeJson, storageKeyOf } from '../layout';
 import type { Store } from '../store';
 import type { Policies } from '../tickets/policies';
@@ -38,7 +38,7 @@ export class Periods {
   /** Returns the periods of the policy version under which a ticket was requested. */
   recordedIn(ticket: Ticket): Retained {
     const name = `${ticket.policy} ${ticket.policy_version}`;
-    const periods = getOrInsert(this.byVersion, name, () => periodsIn(this.policies.recordedIn(ticket)));
+    const periods = this.byVersion.getOrInsertComputed(name, () => periodsIn(this.policies.recordedIn(ticket)));
     dropOldest(this.byVersion, CACHED_MAX);
     return periods;
   }

@@ -1,4 +1,3 @@
-import { getOrInsert } from '@concordat/protocol';
 import type { AppRegistry } from '../applications/app-registry';
 import { appPrefix, type AppClients, type AppDetails } from '../applications/types';
 import type { Namespaces } from '../namespaces';
@@ -58,7 +57,7 @@ export class RestrictedScope implements Scope {
     if (ticket.requester === client || ticket.executor === client) return true;
     if (ticket.votes.some(({ voter, key = voter }) => key === client)) return true;
     const terms = `${ticket.kind} ${ticket.policy} ${ticket.policy_version}`;
-    return getOrInsert(this.duties, terms, () => this.mayActOn(ticket));
+    return this.duties.getOrInsertComputed(terms, () => this.mayActOn(ticket));
   }
 
   hasRecord(kind: string, account: string): boolean {

@@ -1,4 +1,4 @@
-import { toHex, utf8Bytes } from '@concordat/protocol';
+import { utf8Bytes } from '@concordat/protocol';
 import type { AppDetails, AppOperation, DeployApp, RollbackApp } from '../applications/types';
 import type { SharedState } from '../shared-state';
 import { basisOf } from './bench';
@@ -23,7 +23,7 @@ export const rollback = (version: number, code: string): RollbackApp => ({
   op: 'rollback_app',
   app: 'a',
   version,
-  sha256: toHex(basisOf().hash(utf8Bytes(code))),
+  sha256: basisOf().hash(utf8Bytes(code)).toHex(),
 });
 
 export const call = (...steps: ScriptStep[]): Extract<AppOperation, { op: 'call_app' }> => ({

@@ -15,7 +15,6 @@ import {
   Reader,
   signerKey,
   toBase64Url,
-  toHex,
   view,
   Writer,
   ZERO_DIGEST,
@@ -116,7 +115,7 @@ export class Bench {
 
   /** The whole state as text: the root of its tree, its revision, and the fields that are stored outside the tree. */
   get written(): string {
-    return [this.state.commit()?.digest, this.state.revision, toHex(this.bytes())].join(' ');
+    return [this.state.commit()?.digest, this.state.revision, this.bytes().toHex()].join(' ');
   }
 
   /** Simulates a restart by restoring the state from only the bytes that a member stores. */

@@ -1,4 +1,4 @@
-import { Reader, toHex, Writer, type Hash } from '@concordat/protocol';
+import { Reader, Writer, type Hash } from '@concordat/protocol';
 import type { Account } from '../clients/accounts';
 import { decodeJson, encodeJson, inSpace } from '../layout';
 import type { Store } from '../store';
@@ -16,7 +16,7 @@ const EXPIRED_AT_ONCE = 1024;
 const TIME_BYTES = 8;
 
 /** Returns the hex hash by which a ticket request refers to an uploaded part. */
-export const partHash = (hash: Hash, data: Uint8Array): string => toHex(hash(data));
+export const partHash = (hash: Hash, data: Uint8Array): string => hash(data).toHex();
 
 /** A small part counts as a larger one, so that the limits on bytes also bound the number of parts. */
 export const chargeOf = (data: Uint8Array): number => Math.max(data.length, TICKET_BOUNDS.smallPartBytes);

@@ -1,4 +1,4 @@
-import { type EngineName, getOrInsert, type MessageKind, dropOldest } from '@concordat/protocol';
+import { type EngineName, type MessageKind, dropOldest } from '@concordat/protocol';
 import { keep } from '../bounded';
 import type { Detector, Sign } from '../detector';
 import type { SwarmModel } from '../swarm-model';
@@ -54,7 +54,7 @@ export class Flooding implements Detector {
       keep(this.supplied, to);
     if (novelty !== 'new' || this.isAnswer(observed) || this.continuesCatchUp(observed)) return;
     const { rateWindowMs } = this.settings;
-    const counts = getOrInsert(this.counts, by, () => ({
+    const counts = this.counts.getOrInsertComputed(by, () => ({
       sent: new WindowCount(rateWindowMs),
       relayed: new WindowCount(rateWindowMs),
     }));

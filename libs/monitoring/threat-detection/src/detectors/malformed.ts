@@ -1,4 +1,4 @@
-import { getOrInsert, type RejectionCode } from '@concordat/protocol';
+import type { RejectionCode } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import type { Observation } from '../observation';
 import type { SwarmModel } from '../swarm-model';
@@ -36,7 +36,7 @@ export class Malformed implements Detector {
 
   refuse({ code, signedBy = ANYBODY, atMs }: Extract<Observation, { kind: 'refused' }>): void {
     if (!NONSENSE.includes(code)) return;
-    const counts = getOrInsert(this.counts, signedBy, () => new WindowCount(this.settings.rateWindowMs));
+    const counts = this.counts.getOrInsertComputed(signedBy, () => new WindowCount(this.settings.rateWindowMs));
     counts.add(atMs);
   }
 

@@ -1,4 +1,4 @@
-import { dropOldest, getOrInsert } from '@concordat/protocol';
+import { dropOldest } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import type { SwarmModel } from '../swarm-model';
 import type { DetectionSettings } from '../settings';
@@ -66,7 +66,7 @@ export class Participation implements Detector {
       // Skip a lagging member: it learns the decision by catching up, and does not vote.
       if (name === collector || executed < sequence || !swarmModel.wasSteady(name, beganMs, atMs)) continue;
       const { votes: own, abstainedMs } = this.recordOf(name);
-      const last = getOrInsert(own, sort, () => new Recent<Vote>(VOTES, VOTE_SPACING_MS));
+      const last = own.getOrInsertComputed(sort, () => new Recent<Vote>(VOTES, VOTE_SPACING_MS));
       dropOldest(own, SORTS_MAX);
       const absence = abstainedMs >= beganMs ? 'excused' : 'missed';
       last.add(votes.has(name) ? 'cast' : absence, beganMs);

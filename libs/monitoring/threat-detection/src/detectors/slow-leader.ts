@@ -1,4 +1,4 @@
-import { type Batch, getOrInsert, type MessageKind, type View } from '@concordat/protocol';
+import type { Batch, MessageKind, View } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import { LeaderSuspicion } from '../leader-suspicion';
 import type { SwarmModel } from '../swarm-model';
@@ -125,7 +125,7 @@ export class SlowLeader implements Detector {
       this.delays = [...this.delays.slice(-1), { by, ms, endMs: atMs }];
     if (!this.swarmModel.wasSteady(by, sinceMs, atMs)) return;
     const isReported = taken.some(([id]) => this.requests.reportedUntilMs(id) !== undefined);
-    const last = getOrInsert(this.idle, by, () => new Recent<Idleness>(PROPOSALS));
+    const last = this.idle.getOrInsertComputed(by, () => new Recent<Idleness>(PROPOSALS));
     last.add({ ms, ratio: ms / this.limitMs, isReported }, atMs);
   }
 

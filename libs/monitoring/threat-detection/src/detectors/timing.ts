@@ -1,4 +1,3 @@
-import { getOrInsert } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import type { SwarmModel } from '../swarm-model';
 import type { DetectionSettings } from '../settings';
@@ -34,11 +33,11 @@ export class Timing implements Detector {
 
   settle({ phase, votes, beganMs }: SettledSlot, settledMs: number): void {
     if (votes.size < 2) return;
-    const lateness = getOrInsert(this.lateness, phase, () => new Map<string, Recent<Lateness>>());
+    const lateness = this.lateness.getOrInsertComputed(phase, () => new Map<string, Recent<Lateness>>());
     for (const [name, atMs] of votes) {
       if (!this.swarmModel.wasSteady(name, beganMs, settledMs)) continue;
       const others = [...votes].flatMap(([other, at]) => (other === name ? [] : [at]));
-      const last = getOrInsert(lateness, name, () => new Recent<Lateness>(VOTES, VOTE_SPACING_MS));
+      const last = lateness.getOrInsertComputed(name, () => new Recent<Lateness>(VOTES, VOTE_SPACING_MS));
       const ms = atMs - median(others);
       last.add({ ms, ratio: ms / (this.settings.lateShare * this.swarmModel.leaderTimeoutMs) }, beganMs);
     }

@@ -6,7 +6,6 @@ import {
   millis,
   nodeId,
   portableHash,
-  toHex,
   type Batch,
   type Content,
   type Digest,
@@ -20,7 +19,7 @@ import type { Observation } from '../observation';
 import { DETECTION_DEFAULTS } from '../settings';
 
 /** Returns a fake digest that is derived from a text. */
-export const digestOf = (text: string): Digest => digest(toHex(asciiBytes(text)).padStart(64, '0').slice(-64));
+export const digestOf = (text: string): Digest => digest(asciiBytes(text).toHex().padStart(64, '0').slice(-64));
 
 /** Returns a client's envelope with only the fields that detectors read. */
 export const request = (name: string): Envelope =>

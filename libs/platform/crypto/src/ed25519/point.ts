@@ -1,4 +1,3 @@
-import { toHex } from '@concordat/protocol';
 import { isCanonicalY, isSmallOrder, PUBLIC_KEY_BYTES } from './rule';
 
 // Edwards25519: -x² + y² = 1 + d x² y² over p = 2^255 - 19 (RFC 8032 §5.1). This file handles only public values, so
@@ -53,7 +52,7 @@ function double(a: Point): Point {
 
 /** Decodes a canonical encoding (RFC 8032 §5.1.3). Returns undefined if it is not a point on the curve. */
 function decode(encoded: Uint8Array): Point | undefined {
-  const whole = BigInt(`0x${toHex(encoded.toReversed())}`);
+  const whole = BigInt(`0x${encoded.toReversed().toHex()}`);
   const odd = whole >= SIGN_BIT;
   const y = odd ? whole - SIGN_BIT : whole;
   const u = (y * y - 1n + P) % P;

@@ -1,7 +1,7 @@
 import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { nativeHash } from '@concordat/crypto';
 import { accusedStatement, encodeEvidence, type Evidence, evidenceId } from '@concordat/evidence';
-import { type Digest, type Epochs, getOrInsert, toBase64Url } from '@concordat/protocol';
+import { type Digest, type Epochs, toBase64Url } from '@concordat/protocol';
 import { type Handlers } from './handlers';
 
 /** A service's store of evidence. */
@@ -45,7 +45,9 @@ class ProofsOnRecord {
   }
 
   private all(): Kept[] {
-    return this.source.evidence().map((evidence) => getOrInsert(this.known, evidence, () => this.read(evidence)));
+    return this.source
+      .evidence()
+      .map((evidence) => this.known.getOrInsertComputed(evidence, () => this.read(evidence)));
   }
 
   private read(evidence: Evidence): Kept {

@@ -1,5 +1,4 @@
 import { type AnswerOf } from '@concordat/api';
-import { getOrInsert } from '@concordat/protocol';
 import {
   type EarlierRejections,
   NOT_SEARCHED,
@@ -44,7 +43,9 @@ export function createComparison(members: Members): Comparison {
     if (last.rejections !== undefined) return last.rejections;
     // After an upgrade, the members' index of rejections is incomplete until they have read the stored tickets.
     const { kind } = ticket;
-    const newest = await getOrInsert(newestByKind, kind, () => members.ofMembers('list_tickets', { kind }, LIMITS));
+    const newest = await newestByKind.getOrInsertComputed(kind, () =>
+      members.ofMembers('list_tickets', { kind }, LIMITS),
+    );
     return rejectionsAmong(ticket, newest.tickets, newest.next === null);
   }
 

@@ -9,7 +9,7 @@ import {
   type LogEntry,
   type LogEvent,
 } from '@concordat/audit-log';
-import { digest, toHex, type Hash } from '@concordat/protocol';
+import { digest, type Hash } from '@concordat/protocol';
 import { platformError, MemoryFileSystem } from '../testing/memory-file-system';
 import { removeTemporaryFolders, temporaryFolder } from '../testing/temporary-folder';
 import { AuditLogFiles, type Retention } from './audit-log-files';
@@ -88,7 +88,7 @@ afterEach(() => bench.log.archive.close());
 it('flushed audit log entries survive a power loss with a torn write', async () => {
   bench = await begun(20);
   const { chain } = bench.log;
-  const root = toHex(chain.tree.root());
+  const root = chain.tree.root().toHex();
   for (const arrived of [0, 1, 150, 400]) {
     const size = bench.log.durableSize;
     bench.disk.holdsSyncs = true;
@@ -97,7 +97,7 @@ it('flushed audit log entries survive a power loss with a torn write', async () 
     const log = await bench.restart(bench.disk.crash((unsynced) => Math.min(arrived, unsynced)));
     expect(log.durableSize).toBeGreaterThanOrEqual(size);
     expect(log.durableSize).toBeLessThan(size + 3);
-    expect(toHex(log.chain.tree.root(20))).toBe(root);
+    expect(log.chain.tree.root(20).toHex()).toBe(root);
     await bench.write(2);
     expect(verifyLog(hash, await bench.texts(), [{ size: 20, root }])).toMatchObject({ holds: true });
   }
@@ -152,7 +152,7 @@ describe('audit log damage detection', () => {
 
   it('detects a removed last entry by comparison with a previously known log size and Merkle root', async () => {
     bench = await begun(20);
-    const head = { size: 20, root: toHex(bench.log.chain.tree.root()) };
+    const head = { size: 20, root: bench.log.chain.tree.root().toHex() };
     const last = bench.files.at(-1)!;
     const left = bench.disk.copy((path) => !path.includes('hashes-'));
     left.put(last, left.contents(last).subarray(0, left.contents(last).lastIndexOf(10, -2) + 1));
@@ -169,7 +169,7 @@ describe('audit log pruning', () => {
 
   it('leaves the Merkle root unchanged, and archives the removed entries that are marked critical, with proofs of their inclusion', async () => {
     bench = await begun(20);
-    const root = toHex(bench.log.chain.tree.root());
+    const root = bench.log.chain.tree.root().toHex();
     const receipt = await bench.log.prune(retention, signer);
     const size = receipt!.value.size;
     expect(size).toBeGreaterThan(4);
@@ -178,7 +178,7 @@ describe('audit log pruning', () => {
     expect(kept.map(({ index }) => index)).toEqual([0, 4, 8].filter((at) => at < size));
     expect(kept.every((entry) => entry.root === receipt!.value.root && isIncluded(hash, entry))).toBe(true);
     const log = await bench.restart(bench.disk.crash());
-    expect([log.chain.tree.base.size, toHex(log.chain.tree.root())]).toEqual([size, root]);
+    expect([log.chain.tree.base.size, log.chain.tree.root().toHex()]).toEqual([size, root]);
     await log.verify();
     expect(log.damagedRanges).toEqual([]);
     await bench.write(5);

@@ -20,7 +20,7 @@ import {
   type PruningReceipt,
 } from '@concordat/audit-log';
 import type { KeySigner, Signed } from '@concordat/guards';
-import { toHex, utf8Bytes, utf8Text, type Digest, type Hash } from '@concordat/protocol';
+import { utf8Bytes, utf8Text, type Digest, type Hash } from '@concordat/protocol';
 import { Coalesced } from '../coalesced';
 import { BufferFull } from '../errors';
 import type { FileSystem } from '../file-system';
@@ -336,7 +336,7 @@ export class AuditLogFiles {
 
   private async selectForArchive(size: number, retention: Retention): Promise<KeptEntry[]> {
     const { tree } = this.chain;
-    const root = toHex(tree.root(size));
+    const root = tree.root(size).toHex();
     const dropped: { readonly summary: EntrySummary; readonly text: string }[] = [];
     for (let at = this.nextIntact(tree.base.size); at < size; at = this.nextIntact(at)) {
       const texts = await this.read(at, size - at);
@@ -357,7 +357,7 @@ export class AuditLogFiles {
       const isNeeded = staysOpen.get(ticket) === summary || (wasOpen.has(ticket) && changesOpenTickets(summary));
       if (!isNeeded && hasExpired(summary, retention)) expired.push(summary);
       else if (entryClass === 'routine') retention.onDroppedEarly?.(entryClass);
-      else kept.push({ size, root, index, path: tree.path(index, size).map(toHex), entry: text });
+      else kept.push({ size, root, index, path: tree.path(index, size).map((bytes) => bytes.toHex()), entry: text });
     }
     await retention.beforeDeletion?.(expired);
     return kept;

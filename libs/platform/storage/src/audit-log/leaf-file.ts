@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import type { LogChain } from '@concordat/audit-log';
-import { equalBytes, toHex } from '@concordat/protocol';
+import { equalBytes } from '@concordat/protocol';
 import { segmentName } from '../segment-names';
 import type { LogFolder } from './log-folder';
 
@@ -39,7 +39,7 @@ export class LeafFile {
     const at = (index: number): string | undefined => {
       const record = bytes.subarray(this.offsetOf(index), this.offsetOf(index + 1));
       const leaf = record.subarray(0, LEAF_BYTES);
-      return record.equals(this.recordOf(index, leaf)) ? toHex(leaf) : undefined;
+      return record.equals(this.recordOf(index, leaf)) ? leaf.toHex() : undefined;
     };
     let end = this.first + Math.floor(bytes.length / RECORD_BYTES);
     while (end > this.first && at(end - 1) === undefined) end--;
@@ -52,7 +52,7 @@ export class LeafFile {
     return (index) =>
       this.offsetOf(index + 1) > bytes.length
         ? undefined
-        : toHex(bytes.subarray(this.offsetOf(index), this.offsetOf(index) + LEAF_BYTES));
+        : bytes.subarray(this.offsetOf(index), this.offsetOf(index) + LEAF_BYTES).toHex();
   }
 
   /** Stores the hashes of the durable entries from `from` up to, but excluding, `to`. Throws a StorageFailure. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type EntryClass, isIncluded, type LogEntry, type LogEvent } from '@concordat/audit-log';
-import { DAY_MS, digest, toHex, type Hash } from '@concordat/protocol';
+import { DAY_MS, digest, type Hash } from '@concordat/protocol';
 import { MemoryFileSystem } from '../testing/memory-file-system';
 import { removeTemporaryFolders, temporaryFolder } from '../testing/temporary-folder';
 import { AuditLogFiles, type AuditLogOptions, type Retention } from './audit-log-files';
@@ -116,7 +116,7 @@ describe("the audit log's archive", () => {
     for (let round = 0; round <= 300; round++) {
       await write([...times(round % 7, DECISION), round % 10 === 0 ? PROOF : DECISION, ...times(round % 3, DECISION)]);
       await prune({ before: 11, bytesMax: 1 << 20 });
-      const root = toHex(log.chain.tree.root());
+      const root = log.chain.tree.root().toHex();
       const kept = await log.readArchived(0, 100, log.durableSize);
       expect(kept.filter((entry) => isIncluded(hash, { ...entry, root }))).toHaveLength(Math.ceil(round / 10));
     }

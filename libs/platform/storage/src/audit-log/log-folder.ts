@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
 import { systemCode } from '@concordat/files';
-import { toHex, type Hash } from '@concordat/protocol';
+import type { Hash } from '@concordat/protocol';
 import { StorageFailure } from '../errors';
 import { FailureLatch, writeAll } from '../failure-latch';
 import type { FileSystem, StorageFile } from '../file-system';
@@ -84,7 +84,7 @@ export class LogFolder {
     const bytes = await this.read(path);
     if (bytes.length === 0) return;
     const folder = join(this.path, DAMAGED_FOLDER);
-    const name = `${basename(path)}.${toHex(this.hash(bytes)).slice(0, 16)}`;
+    const name = `${basename(path)}.${this.hash(bytes).toHex().slice(0, 16)}`;
     this.latch.run(folder, 'create', () => this.fileSystem.createFolder(folder));
     this.write(join(folder, name), bytes, 0, true);
     this.sync(folder);

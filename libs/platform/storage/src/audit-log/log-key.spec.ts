@@ -1,6 +1,5 @@
 import fs, { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { toHex } from '@concordat/protocol';
 import { hash, LogOnDisk } from '../testing/audit-log-on-disk';
 import { removeTemporaryFolders, temporaryFolder } from '../testing/temporary-folder';
 import { LogFolder } from './log-folder';
@@ -31,15 +30,15 @@ describe("a log's key", () => {
     disk = await LogOnDisk.with(30);
     await disk.prune(10);
     await disk.log.close();
-    writeFileSync(disk.path('log-key'), `${toHex(disk.key)}\n`);
+    writeFileSync(disk.path('log-key'), `${disk.key.toHex()}\n`);
   });
 
   const location = () => ({ folder: disk.folder, keyFile: disk.path('log-key'), hash });
   const opened = async () => {
     const { key, ...rest } = await openLogKey(location());
-    return { key: toHex(key), ...rest };
+    return { key: key.toHex(), ...rest };
   };
-  const headAt = (size: number) => ({ size, root: toHex(disk.log.chain.tree.root(size)) });
+  const headAt = (size: number) => ({ size, root: disk.log.chain.tree.root(size).toHex() });
   const keyFiles = () => ['log-key', 'log-key.copy'].map((name) => readFileSync(disk.path(name), 'utf8'));
 
   async function rekey(head = headAt(25), afterStoring = (): void => undefined): Promise<void> {
@@ -56,11 +55,11 @@ describe("a log's key", () => {
   it.each(['log-key', 'log-key.copy'])(
     'gets a copy at the first start, which outlasts a flipped bit in %s',
     async (name) => {
-      expect(await opened()).toEqual({ key: toHex(disk.key), isLost: false, warnings: [] });
+      expect(await opened()).toEqual({ key: disk.key.toHex(), isLost: false, warnings: [] });
       const before = keyFiles();
       disk.flip(name, 1);
       expect(await opened()).toEqual({
-        key: toHex(disk.key),
+        key: disk.key.toHex(),
         isLost: false,
         warnings: [expect.stringContaining(name)],
       });
@@ -72,13 +71,13 @@ describe("a log's key", () => {
     const other = temporaryFolder();
     await openLogKey({ ...location(), folder: other, keyFile: join(other, 'log-key') });
     cpSync(join(other, 'log-key.copy'), disk.path('log-key.copy'));
-    expect(await opened()).toMatchObject({ key: toHex(disk.key), isLost: false });
+    expect(await opened()).toMatchObject({ key: disk.key.toHex(), isLost: false });
   });
 
   it('does not come back from its copy once the log and the key were deleted', async () => {
     await opened();
     rmSync(disk.path('log-key'));
-    expect(toHex((await openLogKey({ ...location(), folder: temporaryFolder() })).key)).not.toBe(toHex(disk.key));
+    expect((await openLogKey({ ...location(), folder: temporaryFolder() })).key.toHex()).not.toBe(disk.key.toHex());
   });
 
   it('does not overwrite a file of another kind', async () => {

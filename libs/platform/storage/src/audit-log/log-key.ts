@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isMissing, makeFile, replaceFile } from '@concordat/files';
-import { equalBytes, errorMessage, type Hash, toHex } from '@concordat/protocol';
+import { equalBytes, errorMessage, type Hash } from '@concordat/protocol';
 import { nodeFileSystem } from '../node-file-system';
 import { hasLogFiles, hasOtherKey } from './load-segments';
 import { LogFolder } from './log-folder';
@@ -31,7 +31,7 @@ const KEY_FILE_LENGTH_MAX = 80;
 
 /** The copy is next to the key, because an operator may keep the key away from the log on purpose. */
 const copyOf = (keyFile: string): string => `${keyFile}.copy`;
-const checkedText = (key: Uint8Array): string => `${toHex(key)} ${createHash('sha256').update(key).digest('hex')}`;
+const checkedText = (key: Uint8Array): string => `${key.toHex()} ${createHash('sha256').update(key).digest('hex')}`;
 const keyIn = (text = ''): Uint8Array | undefined =>
   /^[0-9a-f]{64}$/.test(text) ? Buffer.from(text, 'hex') : undefined;
 
@@ -61,22 +61,22 @@ export function readLogKey(path: string): Uint8Array {
     throw new Error(`${path} must contain ${KEY_BYTES} bytes in hex: correct LOG_KEY_FILE, or delete a damaged key`);
   if (text !== undefined) return key;
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  if (!makeFile(path, `${toHex(key)}\n`)) throw new Error(`${path} cannot be created (EEXIST)`);
+  if (!makeFile(path, `${key.toHex()}\n`)) throw new Error(`${path} cannot be created (EEXIST)`);
   return key;
 }
 
 /** Stores a key, unless the file already has it. Throws the file system's error. */
 export function storeLogKey(keyFile: string, key: Uint8Array): void {
-  if (textOf(keyFile) === toHex(key)) return;
+  if (textOf(keyFile) === key.toHex()) return;
   mkdirSync(dirname(keyFile), { recursive: true, mode: 0o700 });
-  replaceFile(keyFile, `${toHex(key)}\n`);
+  replaceFile(keyFile, `${key.toHex()}\n`);
 }
 
 /** Makes both files contain the key. A failure is no error, because the files may be a read-only secret. */
 function repairFiles(keyFile: string, key: Uint8Array): OpenedKey {
   const warnings: string[] = [];
   const contents = [
-    [keyFile, toHex(key)],
+    [keyFile, key.toHex()],
     [copyOf(keyFile), checkedText(key)],
   ] as const;
   for (const [path, text] of contents) {

@@ -1,5 +1,5 @@
 import type { DamagedRange, LogChain } from '@concordat/audit-log';
-import { equalBytes, leafHash, toHex, utf8Bytes } from '@concordat/protocol';
+import { equalBytes, leafHash, utf8Bytes } from '@concordat/protocol';
 import { segmentName } from '../segment-names';
 import { LeafFile } from './leaf-file';
 import type { LogFolder } from './log-folder';
@@ -146,7 +146,7 @@ export class LogSegment {
     if (this.isPruned || end === this.first) return;
     const hasGrown = this.end > end;
     const bytes = hasGrown ? whole.subarray(0, size) : whole;
-    const digest = toHex(this.folder.hash(bytes));
+    const digest = this.folder.hash(bytes).toHex();
     if (digest === this.inspected) return;
     const lines = linesOf(this.folder, bytes, this.first, end);
     for (const [index, { text }] of lines) if (!this.isLeaf(index, utf8Bytes(text))) lines.delete(index);

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LogChain, type LogHead } from '@concordat/audit-log';
-import { equalBytes, leafHash, toHex, utf8Bytes } from '@concordat/protocol';
+import { equalBytes, leafHash, utf8Bytes } from '@concordat/protocol';
 import { StorageCorruption } from '../errors';
 import { nodeFileSystem } from '../node-file-system';
 import { type AuditLogOptions, baseIn } from './audit-log-files';
@@ -34,7 +34,7 @@ async function appendHashes(folder: LogFolder, chain: LogChain, segment: LogSegm
   for (let index = segment.first; index < end && index === chain.size; index++) {
     const text = texts.get(index);
     const next = texts.get(index + 1);
-    const own = text && toHex(leafHash(folder.hash, utf8Bytes(text)));
+    const own = text && leafHash(folder.hash, utf8Bytes(text)).toHex();
     const linked = next && previousIn(next);
     const leaf = own !== undefined && own === linked ? own : (stored(index) ?? linked ?? own);
     if (leaf !== undefined) chain.skip(leaf);
@@ -75,7 +75,7 @@ export async function rekeyLog(options: RekeyOptions, witnessed: Omit<LogHead, '
     const segments = firsts.filter((first) => first >= chain.size).map((first) => new LogSegment(folder, chain, first));
     const endOf = (at: number): number => Math.min(segments[at + 1]?.first ?? size, size);
     for (const [at, segment] of segments.entries()) await appendHashes(folder, chain, segment, endOf(at));
-    if (chain.size !== size || (witnessed !== undefined && toHex(chain.tree.root()) !== witnessed.root))
+    if (chain.size !== size || (witnessed !== undefined && chain.tree.root().toHex() !== witnessed.root))
       throw new LogDamage(path, chain.size, 'the key is lost, and the entries do not match the witnessed head');
     folder.replace(join(path, MARKER), new Uint8Array(0));
     options.storeKey();

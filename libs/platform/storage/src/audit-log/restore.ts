@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DamagedRange, isProvenBy, placeholderIn } from '@concordat/audit-log';
-import { fromHex, equalBytes, leafHash, utf8Bytes, toHex } from '@concordat/protocol';
+import { fromHex, equalBytes, leafHash, utf8Bytes } from '@concordat/protocol';
 import { nodeFileSystem } from '../node-file-system';
 import { AuditLogFiles, type AuditLogOptions } from './audit-log-files';
 import { inventoryPath } from './inventory';
@@ -27,7 +27,7 @@ const IMPORTED = 'imported';
 
 /** Resolves with true if the log is exactly as an import left it, and `endImport` has not been called since. */
 export const isImported = async (files: AuditLogFiles): Promise<boolean> =>
-  (await files.bookmark(IMPORTED)) === toHex(files.chain.tree.root());
+  (await files.bookmark(IMPORTED)) === files.chain.tree.root().toHex();
 
 /** Records that the logger has continued from an import. A later rollback to this state then counts as damage. */
 export const endImport = (files: AuditLogFiles): Promise<void> => files.setBookmark('', IMPORTED);
@@ -74,7 +74,7 @@ export async function restoreAuditLog({ readKey, ...options }: RestoreOptions, l
       const supplied = await appendEntries(files, staged, options);
       const pruned = isNew ? prunedOf(damaged, files) : await restoreArchived(files, staged, damaged, options);
       await files.repair(supplied, pruned);
-      await files.setBookmark(toHex(files.chain.tree.root()), IMPORTED);
+      await files.setBookmark(files.chain.tree.root().toHex(), IMPORTED);
       const { size } = files.chain;
       return { size, added: size - known, found, damaged: files.damagedRanges, ...(cut !== undefined && { cut }) };
     } finally {

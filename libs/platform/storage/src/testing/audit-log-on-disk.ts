@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type KeptEntry, type LogEvent } from '@concordat/audit-log';
-import { digest, toHex, type Hash } from '@concordat/protocol';
+import { digest, type Hash } from '@concordat/protocol';
 import { AuditLogFiles } from '../audit-log/audit-log-files';
 import { restoreAuditLog, type Restored } from '../audit-log/restore';
 import type { WrittenLog } from '../audit-log/staged-log';
@@ -14,7 +14,7 @@ const signer = { publicKey: new Uint8Array(32), sign: (bytes: Uint8Array) => has
 /** Pruning archives such an event. Its id does not compress, so that an archive has many blocks. */
 const proofEvent = (epoch: number): LogEvent => ({
   ...{ kind: 'proof', member: 'n1', fault: 'equivocation', epoch },
-  proof: toHex(hash(Buffer.from(String(epoch)))),
+  proof: hash(Buffer.from(String(epoch))).toHex(),
 });
 
 /** An audit log in a real directory. Entry `i` has the time `1000 + i`, and a file has nine entries. */
@@ -34,7 +34,7 @@ export class LogOnDisk {
   }
 
   get root(): string {
-    return toHex(this.log.chain.tree.root());
+    return this.log.chain.tree.root().toHex();
   }
 
   /** The damaged ranges as pairs of indexes. */
@@ -118,7 +118,7 @@ export class LogOnDisk {
     const items: (KeptEntry | string)[] = await this.log.readArchived(0, Infinity);
     for (let index = chain.tree.base.size; index < durableSize; index++)
       items.push(
-        (await this.log.read(index, 1))[0] ?? JSON.stringify({ damaged: toHex(chain.tree.leaf(index)), index }),
+        (await this.log.read(index, 1))[0] ?? JSON.stringify({ damaged: chain.tree.leaf(index).toHex(), index }),
       );
     return { receipts: archive.receipts, items, damaged: this.log.damagedRanges };
   }

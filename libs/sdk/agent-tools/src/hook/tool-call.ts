@@ -39,7 +39,7 @@ function cut(text: string, length: number): string {
   if (text.length <= length) return text;
   const half = Math.floor(length / 2);
   const ends = `${text.slice(0, half)}[${text.length - 2 * half} characters left out]${text.slice(text.length - half)}`;
-  return ends.replace(/\p{Cs}/gu, '\ufffd');
+  return ends.toWellFormed();
 }
 
 /** The actions that a tool call's ticket can approve. */

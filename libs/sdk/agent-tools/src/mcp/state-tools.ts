@@ -1,5 +1,4 @@
 import { type Claim, StateError, type SwarmState } from '@concordat/client';
-import { getOrInsert } from '@concordat/protocol';
 import { BOUNDS, canonicalArguments } from '@concordat/shared-state';
 import { messageOf } from '@concordat/tooling';
 import { z } from 'zod';
@@ -243,6 +242,6 @@ const decideTool = (markersOf: MarkersOf): Tool =>
 /** Returns the tools for locks, keys and decisions. */
 export function stateTools(): Tool[] {
   const known = new WeakMap<SwarmState, Markers>();
-  const markersOf: MarkersOf = (state) => getOrInsert(known, state, () => new Markers(state));
+  const markersOf: MarkersOf = (state) => known.getOrInsertComputed(state, () => new Markers(state));
   return [...claimTools(markersOf), ...keyTools(markersOf), decideTool(markersOf)];
 }

@@ -9,7 +9,6 @@ import {
   listCallersTickets,
   newestFirst,
 } from '@concordat/client/internal';
-import { getOrInsert } from '@concordat/protocol';
 import { type CallIdentity } from './call-identity';
 import { type CallRecords, recordIn } from './call-records';
 import { Deliveries } from './deliveries';
@@ -77,7 +76,7 @@ export class CallHistory {
   /** Reads the runs that the store has noted, and the action's series of keys. */
   private async findByKeys(): Promise<{ readonly tickets: readonly Ticket[]; readonly free: Claim }> {
     const reads = new Map<string, Promise<Ticket | null>>();
-    const find = (key: string): Promise<Ticket | null> => getOrInsert(reads, key, () => this.find(key));
+    const find = (key: string): Promise<Ticket | null> => reads.getOrInsertComputed(key, () => this.find(key));
     const keys = await this.deliveries.runKeys();
     const noted = (await Promise.all(keys.map(find))).filter((ticket) => ticket !== null);
     const series = await readSeries(

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
-import { genesisFromJson, getOrInsert, normalizeText, originId, shellWord } from '@concordat/protocol';
+import { genesisFromJson, normalizeText, originId, shellWord } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import type { CommandOf } from '../actions/action-call';
 import { memberUrls } from '../contexts/context-format';
@@ -131,7 +131,7 @@ async function withContext<T>(
   const options = contextOptions(context);
   // Since an earlier call began to wait, the swarm may have been replaced, or restarted on other ports.
   const name = JSON.stringify([context.file, options]);
-  const connection = getOrInsert(connections, name, () => new SharedConnection(context, options));
+  const connection = connections.getOrInsertComputed(name, () => new SharedConnection(context, options));
   connection.calls++;
   const { localFolder: folder, servers } = context;
   const selector = folder !== undefined && isNamed ? ` --swarm ${shellWord(folder)}` : '';

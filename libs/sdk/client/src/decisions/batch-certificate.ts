@@ -6,7 +6,6 @@ import {
   MEMBERS_MAX,
   NULL_DIGEST,
   toBase64Url,
-  toHex,
   verifyMerklePath,
   wireLimits,
   type CommitCertificate,
@@ -96,7 +95,13 @@ export function batchCertificate(
     batch:
       batch === undefined
         ? null
-        : { count: batch.envelopes.length, time: batch.time, header_path: batchTree(hash, batch).path(0).map(toHex) },
+        : {
+            count: batch.envelopes.length,
+            time: batch.time,
+            header_path: batchTree(hash, batch)
+              .path(0)
+              .map((each) => each.toHex()),
+          },
     ...(batch !== undefined && containsOnlyHeads(batch) && bytesOf(batch) <= HEADS_BYTES_MAX
       ? { log_heads: batch.envelopes.map(({ bytes }) => toBase64Url(bytes)) }
       : {}),

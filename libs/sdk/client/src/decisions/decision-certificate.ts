@@ -1,9 +1,6 @@
 import {
-  getOrInsert,
-  merged,
   proposalId,
   toBase64Url,
-  toHex,
   type CommitCertificate,
   type Committee,
   type Digest,
@@ -43,7 +40,7 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
   const envelope = batch.envelopes[envelopeIndex];
   if (envelope?.requests[requestIndex] === undefined)
     throw new RangeError(`no request ${String(requestIndex)} in envelope ${String(envelopeIndex)} of the batch`);
-  const tree = getOrInsert(trees, batch, () => batchTree(hash, batch));
+  const tree = trees.getOrInsertComputed(batch, () => batchTree(hash, batch));
   const position: DecisionPosition = {
     format: DECISION_FORMAT,
     swarm_id: swarmId,
@@ -53,17 +50,17 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
     sequence: certificate.sequence,
     proposal_id: proposalId(envelope, requestIndex),
     request_index: requestIndex,
-    envelope: getOrInsert(envelopeTexts, envelope, () => toBase64Url(envelope.bytes)),
+    envelope: envelopeTexts.getOrInsertComputed(envelope, () => toBase64Url(envelope.bytes)),
     batch: {
       count: batch.envelopes.length,
       index: envelopeIndex,
       time: batch.time,
-      path: tree.path(envelopeIndex + 1).map(toHex),
-      header_path: tree.path(0).map(toHex),
+      path: tree.path(envelopeIndex + 1).map((bytes) => bytes.toHex()),
+      header_path: tree.path(0).map((bytes) => bytes.toHex()),
     },
     batch_digest: batch.digest,
   };
-  return merged(position, quorumToJson(committee, certificate));
+  return { ...position, ...quorumToJson(committee, certificate) };
 }
 
 /** Formats a certificate for a file: JSON with two-space indentation and a final line feed. */

@@ -5,7 +5,6 @@ import {
   fromHex,
   operatorThresholdOf,
   toBase64Url,
-  toHex,
   verifyMerklePath,
   wireLimits,
   type Digest,
@@ -50,7 +49,7 @@ export class OperatorEnvelopes {
     return found.map(([index, { bytes }]) => ({
       index,
       envelope: toBase64Url(bytes),
-      path: tree.path(index + 1).map(toHex),
+      path: tree.path(index + 1).map((each) => each.toHex()),
     }));
   }
 

@@ -5,7 +5,6 @@ import {
   Epochs,
   epochTableFromJson,
   type Hash,
-  toHex,
   unlessThrown,
 } from '@concordat/protocol';
 import { type EpochChainJson, epochChangeFromJson } from './epoch-chain-format';
@@ -76,6 +75,6 @@ export class EpochCache {
   }
 
   private digestOf(parts: readonly (string | number | undefined)[]): string {
-    return toHex(this.hash(asciiBytes(`concordat/1 epoch cache\n${parts.join(' ')}`)));
+    return this.hash(asciiBytes(`concordat/1 epoch cache\n${parts.join(' ')}`)).toHex();
   }
 }

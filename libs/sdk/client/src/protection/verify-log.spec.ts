@@ -1,7 +1,7 @@
 import { LogChain, pruningReceipt, signHead, type KnownHeads, type LogEvent } from '@concordat/audit-log';
 import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { appoint, type KeySigner, signValue, type SignedAppointment } from '@concordat/guards';
-import { createEpochTable, digest, nodeId, swarmId, toHex, type Genesis } from '@concordat/protocol';
+import { createEpochTable, digest, nodeId, swarmId, type Genesis } from '@concordat/protocol';
 import { LOG_FORMAT, logText, readLogText, type LogFile } from './log-text';
 import { ENTRY_PROOF_FORMAT, verifyEntry, verifyLogFile } from './verify-log';
 
@@ -21,7 +21,7 @@ const event = (at: number): LogEvent => ({ kind: 'gap', from: at + 1, through: a
 const chain = new LogChain(nativeHash);
 const entries = Array.from({ length: 9 }, (_, at) => chain.append(event(at), at, false));
 const headAt = (size: number, signer = logger) =>
-  signHead(id, { log: 'logger', size, root: toHex(chain.tree.root(size)) }, signer);
+  signHead(id, { log: 'logger', size, root: chain.tree.root(size).toHex() }, signer);
 const appointed = (signer = logger, by = operator): SignedAppointment =>
   appoint(id, { nodeId: 'logger', role: 'memory-logger', publicKey: signer.publicKey, until: 1 }, by);
 const header: LogFile['header'] = {
@@ -113,7 +113,7 @@ describe('inclusion proof of an audit log entry under a log head (the signed siz
   const proof = {
     format: ENTRY_PROOF_FORMAT,
     entry: JSON.parse(entries[3]!) as object,
-    path: chain.tree.path(3).map(toHex),
+    path: chain.tree.path(3).map((bytes) => bytes.toHex()),
     ...{ head: headAt(9), appointment: appointed() },
   };
 
@@ -145,8 +145,8 @@ describe('an audit log file with archived entries', () => {
   const keptAt = (index: number, size = 5) => ({
     index,
     size,
-    root: toHex(chain.tree.root(size)),
-    path: chain.tree.path(index, size).map(toHex),
+    root: chain.tree.root(size).toHex(),
+    path: chain.tree.path(index, size).map((bytes) => bytes.toHex()),
     entry: entries[index]!,
   });
   const file = { header: { ...header, receipts: [receipt], archived: 2 }, entries: entries.slice(5) };
@@ -173,7 +173,7 @@ describe('an audit log file with damaged entries', () => {
   const statement = (signer = logger, size = 9) =>
     signValue('log-damage', id, { root: headAt(size).value.root, ranges }, signer);
   const placeholder = (index: number, of = index): string =>
-    JSON.stringify({ damaged: toHex(chain.tree.leaf(of)), index });
+    JSON.stringify({ damaged: chain.tree.leaf(of).toHex(), index });
   const stated = { ...header, damage: statement() };
   const rest = entries.with(3, placeholder(3)).with(4, placeholder(4));
   const judge = (file: LogFile) =>

@@ -1,4 +1,3 @@
-import { getOrInsert } from '@concordat/protocol';
 import { FIRST_CALLS, type StateOperation } from '@concordat/shared-state';
 import { afterTurn, onAbort } from '../swarm/waiting';
 import { type CallLimits, leftMs } from './members';
@@ -123,6 +122,6 @@ export class AppWindows {
   }
 
   private windowOf(app: string): AppWindow {
-    return getOrInsert(this.windows, app, () => new AppWindow(() => this.windows.delete(app), this.schedule));
+    return this.windows.getOrInsertComputed(app, () => new AppWindow(() => this.windows.delete(app), this.schedule));
   }
 }

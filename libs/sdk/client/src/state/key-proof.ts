@@ -146,7 +146,7 @@ export const verifyKeyProof = (
     must(failed === undefined, `checkpoint: ${failed?.reason ?? ''}`);
     const shape = shapeIn(fields.get('state'));
     must(stateDigest(hash, shape) === content.stateDigest, 'state does not match the state digest of the checkpoint');
-    must(!/\p{Cs}/u.test(key), 'key is not valid Unicode text');
+    must(key.isWellFormed(), 'key is not valid Unicode text');
     const pages = fields.byteStrings('pages', PAGES_MAX);
     const entry = shape.shared === undefined ? null : provenEntry(hash, shape.shared.pages, key, pages);
     if (typeof entry === 'string') throw new CertificateError(`pages: ${entry}`);

@@ -1,4 +1,3 @@
-import { getOrInsert } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { SendWindow } from '../swarm/send-window';
 import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
@@ -179,7 +178,7 @@ export class Locks {
   }
 
   private async inTurn<T>(name: string, signal: AbortSignal, send: () => Promise<T>): Promise<T> {
-    const joining = getOrInsert(this.joining, name, () => ({ window: new SendWindow(JOINING), calls: 0 }));
+    const joining = this.joining.getOrInsertComputed(name, () => ({ window: new SendWindow(JOINING), calls: 0 }));
     joining.calls++;
     try {
       return await joining.window.run({ requests: 1, bytes: 0, timeoutMs: Number.MAX_SAFE_INTEGER, signal }, send);
@@ -189,6 +188,9 @@ export class Locks {
   }
 
   private queueOf(name: string): LockQueue {
-    return getOrInsert(this.queues, name, () => new LockQueue(this.channel, name, () => this.queues.delete(name)));
+    return this.queues.getOrInsertComputed(
+      name,
+      () => new LockQueue(this.channel, name, () => this.queues.delete(name)),
+    );
   }
 }

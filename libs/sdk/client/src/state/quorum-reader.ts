@@ -1,4 +1,4 @@
-import { type Digest, merged } from '@concordat/protocol';
+import type { Digest } from '@concordat/protocol';
 import { createReadQuestion, type Result, type UnorderedRead, verifyReadResponse } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import type { EpochConfirmer } from '../swarm/epoch-confirmer';
@@ -55,7 +55,7 @@ export class QuorumReader {
         return undefined;
       }
     };
-    return members.withFailover(merged(limits, { race: VERIFIED }), attempt).catch((thrown: unknown) => {
+    return members.withFailover({ ...limits, race: VERIFIED }, attempt).catch((thrown: unknown) => {
       if (isRejected(thrown)) return undefined;
       throw thrown;
     });

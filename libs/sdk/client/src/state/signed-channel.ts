@@ -7,7 +7,6 @@ import {
   type Envelope,
   equalBytes,
   type MemberIndex,
-  merged,
   type Millis,
   type Request,
   reservedClientKeys,
@@ -239,7 +238,7 @@ export class SignedChannel implements Channel {
     if (isRead(operation)) reads.add(value);
     let isAlone = operation.op !== 'put' && limits.startMs - this.diskFullAtMs < ALONE_AFTER_DISK_FULL_MS;
     const place = this.appWindows.placeOf(operation, limits);
-    for (let terms: SubmitOptions = merged(limits, { wait: true }); ;) {
+    for (let terms: SubmitOptions = { ...limits, wait: true }; ;) {
       const turn = place?.enter();
       if (turn !== undefined) terms = { ...(await turn), wait: true };
       const sending = envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms, isAlone);
@@ -266,7 +265,7 @@ export class SignedChannel implements Channel {
 
   async verifyChanges(question: WatchQuestion, response: Changes & Signed, limits: CallLimits): Promise<Changes> {
     const { revision, changes } = response;
-    await this.checkAttested(merged(question, { through: revision }), { revision, changes }, response, limits);
+    await this.checkAttested({ ...question, through: revision }, { revision, changes }, response, limits);
     return { revision, changes };
   }
 
@@ -357,17 +356,15 @@ export class SignedChannel implements Channel {
     const signedAt = now();
     let openTries = 0;
     const sendWithFailover = (envelope: Envelope): Promise<EnvelopeOutcome> =>
-      this.members.withFailover(merged(terms, { race: VERIFIED }), async (options) => {
+      this.members.withFailover({ ...terms, race: VERIFIED }, async (options) => {
         const limits = callLimitsOf(options);
         openTries++;
         const question = { envelope: toBase64Url(envelope.bytes) };
         const once = name === 'submit_state';
-        const response = await call(this.parts.link, name, question, merged(options, { once })).catch(
-          (thrown: unknown) => {
-            if (thrown instanceof NotSentError) openTries--;
-            throw thrown;
-          },
-        );
+        const response = await call(this.parts.link, name, question, { ...options, once }).catch((thrown: unknown) => {
+          if (thrown instanceof NotSentError) openTries--;
+          throw thrown;
+        });
         const results = Array.isArray(response.results) ? response.results.map(withoutUnsignedMessage) : [];
         const checked = this.checkAttested({ envelope: envelope.id }, results, response, limits, {
           envelope,

@@ -1,7 +1,6 @@
 import { CALLER_HEADER } from '@concordat/api/routes';
 import { verifierPrimitives } from '@concordat/crypto';
 import { brokerAccess, brokerAddresses, connectBus, moveToReadyMember } from '@concordat/nats';
-import { merged } from '@concordat/protocol';
 import { WebSocket } from 'ws';
 import { resolveOptions } from '../contexts/context-options';
 import { checkOptions, copyOptions } from '../options/check-options';
@@ -62,7 +61,7 @@ const socketOpener =
 /** Names this client in each request, so that a busy member gives it one share, however many connections it has. */
 function asOneCaller(fetchText: FetchText): FetchText {
   const caller = { [CALLER_HEADER]: globalThis.crypto.randomUUID() };
-  return (url, init) => fetchText(url, { ...init, headers: merged(init.headers, caller) });
+  return (url, init) => fetchText(url, { ...init, headers: { ...init.headers, ...caller } });
 }
 
 async function linkOf(options: ConnectOptions, trust: Trust | undefined): Promise<SwarmLink> {

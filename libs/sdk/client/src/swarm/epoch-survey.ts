@@ -1,4 +1,4 @@
-import { type Digest, type Envelope, proposalId, swarmId, toBase64Url, toHex } from '@concordat/protocol';
+import { type Digest, type Envelope, proposalId, swarmId, toBase64Url } from '@concordat/protocol';
 import { confirmationBytes, isConfirmed } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decisions/decision-format';
@@ -68,7 +68,7 @@ export class EpochSurvey {
    * for newer epochs. It waits for those responses only if no quorum signs the nonce.
    */
   async confirmByNonce(): Promise<void> {
-    const nonce = toHex(globalThis.crypto.getRandomValues(new Uint8Array(NONCE_BYTES))) as Digest;
+    const nonce = globalThis.crypto.getRandomValues(new Uint8Array(NONCE_BYTES)).toHex() as Digest;
     const addresses = this.addresses();
     const learning = Promise.allSettled(addresses.map((address) => this.learnFrom(address)));
     try {

@@ -1,4 +1,3 @@
-import { merged } from '@concordat/protocol';
 import { UnreachableError } from './errors';
 import { onAbort, timerMs } from './waiting';
 
@@ -47,7 +46,7 @@ export class SendWindow {
    * the signal's reason.
    */
   async run<T>(load: Load, send: (waitedMs: number) => Promise<T>): Promise<T> {
-    const call = merged(load, { first: this.counted });
+    const call = { ...load, first: this.counted };
     this.counted += load.requests;
     load.signal?.throwIfAborted();
     try {

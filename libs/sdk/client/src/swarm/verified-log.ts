@@ -1,5 +1,5 @@
 import type { AnswerOf } from '@concordat/api';
-import { type Category, cursorText, JsonText, MEMBER_CATEGORIES, toHex } from '@concordat/protocol';
+import { type Category, cursorText, JsonText, MEMBER_CATEGORIES } from '@concordat/protocol';
 import {
   attestedBatch,
   attestedHistory,
@@ -208,7 +208,7 @@ export class VerifiedLog {
    */
   private async bounds(after: number, limits: CallLimits): Promise<LogBounds> {
     const { members } = this.channel;
-    const nonce = toHex(globalThis.crypto.getRandomValues(new Uint8Array(32)));
+    const nonce = globalThis.crypto.getRandomValues(new Uint8Array(32)).toHex();
     const ask = async (address: MemberAddress, options: AskingOptions): Promise<LogBounds> => {
       const response = await call(address, 'follow_decisions', { after, nonce }, options).catch(explainOldMember);
       const check = (): LogBounds => this.checkBounds(nonce, after, response);

@@ -17,14 +17,12 @@ import {
   createEpochTable,
   digest,
   epoch,
-  getOrInsert,
   memberIndex,
   millis,
   nodeId,
   NULL_DIGEST,
   sequence,
   swarmId,
-  toHex,
   view,
   type AggregateSignature,
   type Batch,
@@ -60,8 +58,8 @@ const verdicts = new Map<string, boolean>();
 export const primitives: VerifierPrimitives = {
   ...verifierPrimitives('ed25519'),
   verifySignature: (key, message, signature) => {
-    const asked = [key, message, signature].map(toHex).join(' ');
-    return getOrInsert(verdicts, asked, () => fastestEd25519().verify(key, message, signature));
+    const asked = [key, message, signature].map((bytes) => bytes.toHex()).join(' ');
+    return verdicts.getOrInsertComputed(asked, () => fastestEd25519().verify(key, message, signature));
   },
 };
 

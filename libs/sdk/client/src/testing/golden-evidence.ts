@@ -12,7 +12,6 @@ import {
   signMessage,
   sequence,
   statementBytes,
-  toHex,
   view,
   type Committee,
   type ContentOf,
@@ -83,13 +82,13 @@ export function goldenEvidence({ committee, swarmId, batch, sign }: GoldenLiars)
       name,
       description,
       fields: evidenceToJson(evidence, committee, swarmId),
-      hex: toHex(bytes),
+      hex: bytes.toHex(),
       evidence_id: evidenceId(portableHash, bytes),
       signatures: statements.map((statement) => ({
         signer: `n${String(statement.sender)}`,
         what: statement.kind,
-        signing_bytes: toHex(bytesOf(statement)),
-        signature: toHex(signed(statement)),
+        signing_bytes: bytesOf(statement).toHex(),
+        signature: signed(statement).toHex(),
       })),
     };
   };

@@ -31,7 +31,7 @@ export const checkAction = (
 export function actionDigest(action: TicketAction, ...surplus: []): string {
   checkAction(action, surplus);
   const { kind, resource = '', arguments: args, salt } = action;
-  if (salt !== undefined && !(typeof salt === 'string' && salt.length >= SALT_LENGTH_MIN && !/\p{Cs}/u.test(salt)))
+  if (salt !== undefined && !(typeof salt === 'string' && salt.length >= SALT_LENGTH_MIN && salt.isWellFormed()))
     throw invalid('salt', `must be text of ${SALT_LENGTH_MIN} characters or more`);
   checkedRequest({ op: 'ask', kind, key: '-', resource });
   return argumentsDigest(portableHash, { kind, resource, arguments: argumentsText(args), salt: salt ?? '' });

@@ -20,7 +20,7 @@ export const ALTERED = 'the stored result';
  */
 const REASON_LENGTH_MAX = 170;
 
-const reasonOf = (text: string): string => text.slice(0, REASON_LENGTH_MAX).replace(/\p{Cs}/gu, '\ufffd');
+const reasonOf = (text: string): string => text.slice(0, REASON_LENGTH_MAX).toWellFormed();
 
 /** Joins remarks into the ticket's reason. Every reader of the swarm sees it, so a remark must not quote a result. */
 function remarks(...texts: readonly (string | undefined)[]): Pick<StoredOutcome, 'reason'> {

@@ -1,4 +1,4 @@
-import { portableHash, toHex, utf8Bytes } from '@concordat/protocol';
+import { portableHash, utf8Bytes } from '@concordat/protocol';
 import type { Ticket } from '@concordat/shared-state';
 import { checkSurplus } from '../options/check-options';
 import { StateError } from '../state/state-error';
@@ -45,7 +45,7 @@ export function storedGrant(
   checkSurplus('storedGrant', surplus);
   const { id, exclusive = false, resource = '', fence } = ticket;
   const swarm = swarmId.slice(0, 32);
-  const name = `${swarm}-${toHex(portableHash(utf8Bytes(resource))).slice(0, 32)}`;
+  const name = `${swarm}-${portableHash(utf8Bytes(resource)).toHex().slice(0, 32)}`;
   return { ticket: `${swarm}-${id}`, ...(exclusive && { fence: { resource: name, value: fence ?? 0 } }) };
 }
 

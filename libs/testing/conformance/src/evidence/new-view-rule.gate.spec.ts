@@ -10,7 +10,6 @@ import {
   NULL_DIGEST,
   portableHash,
   sequence,
-  toHex,
   view,
   ZERO_DIGEST,
   type CheckpointCertificate,
@@ -27,7 +26,7 @@ const INTERVAL = 4;
 const WINDOW = 2 * INTERVAL;
 const VIEWS = 4;
 
-const digestOf = (text: string): Digest => digest(toHex(portableHash(asciiBytes(text))));
+const digestOf = (text: string): Digest => digest(portableHash(asciiBytes(text)).toHex());
 
 /**
  * Returns the only digest that honest members can prepare in a given view and sequence. One in three results is the

@@ -7,11 +7,9 @@ import {
   encodeMessage,
   equalBytes,
   errorMessage,
-  getOrInsert,
   isRejection,
   LayoutError,
   portableHash,
-  toHex,
   unlessError,
   unpackFrame,
   Writer,
@@ -85,17 +83,17 @@ export class MessageRun {
       this.verify(fuzzed);
     } catch (cause) {
       const reason = errorMessage(cause);
-      throw new Error(`${fuzzed.sample.name}: ${reason}: ${toHex(fuzzed.bytes)}`, { cause });
+      throw new Error(`${fuzzed.sample.name}: ${reason}: ${fuzzed.bytes.toHex()}`, { cause });
     }
   }
 
   private verify({ sample: { name, sort, swarm }, bytes }: FuzzedMessage): void {
-    const counts = getOrInsert(this.counts, name, () => ({ made: 0, decoded: 0, accepted: 0 }));
+    const counts = this.counts.getOrInsertComputed(name, () => ({ made: 0, decoded: 0, accepted: 0 }));
     counts.made++;
     const decoded = sort === 'message' ? decodedMessage(bytes, swarm) : decodedEnvelope(bytes, swarm);
     if (decoded !== undefined) {
       counts.decoded++;
-      if (!equalBytes(...decoded)) throw new Error(`is re-encoded differently, as ${toHex(decoded[0])}`);
+      if (!equalBytes(...decoded)) throw new Error(`is re-encoded differently, as ${decoded[0].toHex()}`);
     }
     const verdicts = this.messageVerifiers
       .get(swarm)!

@@ -1,5 +1,4 @@
 import { isAcceptableSignature, type Ed25519Backend } from '@concordat/crypto';
-import { getOrInsert, toHex } from '@concordat/protocol';
 import { SignatureFuzzer, type SignatureKind } from './signatures';
 
 /** The result counts for one kind of fuzzed signature. */
@@ -26,14 +25,14 @@ export class SignatureRun {
 
   check(index: number): void {
     const { kind, accepted, publicKey, message, signature } = this.fuzzer.at(index);
-    const counts = getOrInsert(this.counts, kind, () => ({ made: 0, computed: 0, accepted: 0 }));
+    const counts = this.counts.getOrInsertComputed(kind, () => ({ made: 0, computed: 0, accepted: 0 }));
     counts.made++;
     if (publicKey.length === 32 && isAcceptableSignature(signature)) counts.computed++;
     if (accepted) counts.accepted++;
     const verdicts = this.backends.map((backend) => backend.verify(publicKey, message, signature));
     if (verdicts.every((verdict) => verdict === accepted)) return;
     const results = this.backends.map(({ name }, at) => `${name} ${String(verdicts[at])}`).join(', ');
-    const parts = [publicKey, message, signature].map(toHex).join(' ');
+    const parts = [publicKey, message, signature].map((bytes) => bytes.toHex()).join(' ');
     throw new Error(`${kind}: accepted must be ${String(accepted)}, but is ${results}: ${parts}`);
   }
 }

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { nodeBackend, portableBackend, sodiumBackend, type Ed25519Backend } from '@concordat/crypto';
-import { toHex } from '@concordat/protocol';
 import { hex, nameOfTest, readVectors, readWycheproof, type WycheproofTest } from './files';
 import type { Implementation, Suite } from './suite';
 
@@ -28,7 +27,9 @@ print(json.dumps([signed_by(*map(bytes.fromhex, each)) for each in json.load(sys
 
 /** Verifies all cases with the Python client, in one process of the program that CLIENT_PYTHON names. */
 function pythonClient(cases: readonly SignatureCase[]): Implementation<SignatureCase> {
-  const input = JSON.stringify(cases.map((each) => [each.publicKey, each.message, each.signature].map(toHex)));
+  const input = JSON.stringify(
+    cases.map((each) => [each.publicKey, each.message, each.signature].map((bytes) => bytes.toHex())),
+  );
   const python = process.env['CLIENT_PYTHON'] ?? 'python3';
   const printed = execFileSync(python, ['-B', '-c', IN_PYTHON], { cwd: 'clients/python', input, encoding: 'utf8' });
   const verdicts = JSON.parse(printed) as readonly boolean[];

@@ -26,7 +26,6 @@ import {
   statementBytes,
   swarmId as idOf,
   toBase64Url,
-  toHex,
   view,
   Writer,
   type Envelope,
@@ -145,10 +144,10 @@ function execute(ledger: Ledger, step: Step) {
   return {
     sequence,
     description: step[0],
-    batch: toHex(encodeBatch(batch)),
+    batch: encodeBatch(batch).toHex(),
     envelope: envelope.id,
     results,
-    attested_bytes: toHex(attestedBytes(hash, swarmId, { envelope: envelope.id }, results)),
+    attested_bytes: attestedBytes(hash, swarmId, { envelope: envelope.id }, results).toHex(),
     pages_root: ledger.pages()?.digest,
   };
 }
@@ -175,16 +174,20 @@ function createGolden() {
     description:
       'A log about keys, leases and locks, signed with libs/protocol/golden/keys.json, and its first checkpoint.',
     genesis: genesisToJson(genesis),
-    delegation_bytes: toHex(delegated),
+    delegation_bytes: delegated.toHex(),
     log,
-    watch: { question, answer, attested_bytes: toHex(attestedBytes(hash, swarmId, question, answer)) },
+    watch: { question, answer, attested_bytes: attestedBytes(hash, swarmId, question, answer).toHex() },
     state: {
-      hex: toHex(tree.state),
-      digest_bytes: toHex(
-        new Writer(80).u64(shape.bytes).digest(shape.root).digest(version.digest).u64(revision).bytes(),
-      ),
+      hex: tree.state.toHex(),
+      digest_bytes: new Writer(80)
+        .u64(shape.bytes)
+        .digest(shape.root)
+        .digest(version.digest)
+        .u64(revision)
+        .bytes()
+        .toHex(),
       state_digest: content.stateDigest,
-      pages: Object.fromEntries(version.pagesBeyond().map(({ digest, bytes }) => [digest, toHex(bytes)])),
+      pages: Object.fromEntries(version.pagesBeyond().map(({ digest, bytes }) => [digest, bytes.toHex()])),
     },
     proofs: ['a', 'd'].map((key) => ({
       entry: ledger.moduleView(sharedStateModule).get(key),

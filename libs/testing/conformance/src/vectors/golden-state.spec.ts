@@ -17,7 +17,6 @@ import {
   NULL_DIGEST,
   purposeDigest,
   assembleEnvelope,
-  toHex,
   utf8Bytes,
   Writer,
   type Batch,
@@ -126,13 +125,13 @@ function execute(ledger: Ledger, [description, batch]: Step) {
   return {
     sequence,
     description,
-    batch: batch === undefined ? null : toHex(encodeBatch(batch)),
+    batch: batch === undefined ? null : encodeBatch(batch).toHex(),
     batch_digest: batchDigest,
     log_time: logTime,
     outcomes: [...outcomes],
-    outcomes_bytes: toHex(outcomesBytes),
+    outcomes_bytes: outcomesBytes.toHex(),
     outcomes_hash: outcomesHash,
-    head_bytes: toHex(new Writer(104).digest(before).u64(sequence).digest(batchDigest).digest(outcomesHash).bytes()),
+    head_bytes: new Writer(104).digest(before).u64(sequence).digest(batchDigest).digest(outcomesHash).bytes().toHex(),
     head_digest: headDigest,
   };
 }
@@ -144,10 +143,10 @@ function stateOf(ledger: Ledger) {
     sequence: ledger.executed,
     decided_requests: ledger.totalDecided,
     head_digest: ledger.headDigest,
-    hex: toHex(tree.state),
+    hex: tree.state.toHex(),
     length: bytes,
     root,
-    digest_bytes: toHex(new Writer(40).u64(bytes).digest(root).bytes()),
+    digest_bytes: new Writer(40).u64(bytes).digest(root).bytes().toHex(),
     state_digest: content.stateDigest,
   };
 }

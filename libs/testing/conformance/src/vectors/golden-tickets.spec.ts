@@ -20,7 +20,6 @@ import {
   assembleEnvelope,
   swarmId as idOf,
   toBase64Url,
-  toHex,
   view,
   type Envelope,
   type Millis,
@@ -165,7 +164,7 @@ function createGolden() {
     deeds: DEEDS,
     result: RESULT,
     log,
-    attested_bytes: toHex(bytes),
+    attested_bytes: bytes.toHex(),
     receipt: ticketReceipt(swarmId, committee, ticket, attestations),
   };
 }

@@ -5,7 +5,6 @@ import {
   digest,
   purposeDigest,
   sequence,
-  toHex,
   view,
   type Digest,
   type MessageKind,
@@ -25,7 +24,7 @@ const RATES = { flood: 1_000, replay: 500, malformed: 200 } as const;
 /** Limits on the duration and size of the traffic that the replay attack records. */
 const RECORDED = { forMs: 1_000, messagesMax: 1_000, bytesMax: 16 * 1024 * 1024 };
 
-const randomDigest = (): Digest => digest(toHex(randomBytes(32)));
+const randomDigest = (): Digest => digest(randomBytes(32).toHex());
 
 /** Calls `send` `perSecond` times per second for each key. Returns a function that stops the calls. */
 function sendAtRate(keys: readonly StolenKey[], perSecond: number, send: (key: StolenKey) => void): () => void {

@@ -1,5 +1,4 @@
 import { nativeHash, signatureSuite, type SignFunction } from '@concordat/crypto';
-import { getOrInsert } from '@concordat/protocol';
 import { type Cryptography } from '@concordat/simulator';
 
 /**
@@ -10,7 +9,7 @@ export function realCryptography(): Cryptography {
   const suite = signatureSuite('ed25519');
   const signers = new WeakMap<Uint8Array, SignFunction>();
   const signerOf = (secret: Uint8Array): SignFunction =>
-    getOrInsert(signers, secret, () => suite.prepareSigner(secret));
+    signers.getOrInsertComputed(secret, () => suite.prepareSigner(secret));
   return {
     hash: nativeHash,
     keys: {

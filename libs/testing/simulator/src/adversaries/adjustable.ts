@@ -1,5 +1,4 @@
 import {
-  getOrInsert,
   signMessage,
   type Digest,
   type MemberIndex,
@@ -84,7 +83,7 @@ export const withhold =
   (kinds: readonly MessageKind[], share: number): AdversaryMaker =>
   ({ random }) => {
     const kept = new WeakMap<Signed, boolean>();
-    const isKept = (message: Signed): boolean => getOrInsert(kept, message, () => random.chance(share));
+    const isKept = (message: Signed): boolean => kept.getOrInsertComputed(message, () => random.chance(share));
     return { divert: (message) => (kinds.includes(message.kind) && isKept(message) ? [] : [message]) };
   };
 
@@ -155,7 +154,7 @@ export const sometimes =
     const chosen = new WeakMap<Signed, boolean>();
     return {
       divert: (message, to) => {
-        const isChosen = getOrInsert(chosen, message, () => tools.random.chance(share));
+        const isChosen = chosen.getOrInsertComputed(message, () => tools.random.chance(share));
         return isChosen ? adversary.divert(message, to) : [message];
       },
       observe: (message) => adversary.observe?.(message),

@@ -1,6 +1,5 @@
 import {
   createBatch,
-  getOrInsert,
   NULL_DIGEST,
   PAGES_CHUNK,
   signMessage,
@@ -84,7 +83,7 @@ export class BadSupplier implements Adversary {
    * STATUS.
    */
   private heightOf(message: Signed<Status>): Signed {
-    return getOrInsert(this.statuses, message.digest, () => {
+    return this.statuses.getOrInsertComputed(message.digest, () => {
       this.claimsAhead = !this.claimsAhead;
       const sequence = (this.claimsAhead ? message.sequence + this.tools.random.between(1, 100) : 0) as Sequence;
       // Claim to have the batch and the decision of every listed slot.

@@ -1,4 +1,4 @@
-import { getOrInsert, type MemberIndex, type MessageKind, type Signed } from '@concordat/protocol';
+import type { MemberIndex, MessageKind, Signed } from '@concordat/protocol';
 import { ADVERSARY_INTERVAL_MS, type Adversary, type AdversaryTools } from './adversary';
 import { packetOf, type Packet } from '../world/packet';
 
@@ -26,7 +26,7 @@ export class Delayer implements Adversary {
 
   divert(message: Signed, to: MemberIndex): readonly Signed[] {
     if (!this.isHeld(message)) return [message];
-    const packet = getOrInsert(this.packets, message, () => packetOf(message));
+    const packet = this.packets.getOrInsertComputed(message, () => packetOf(message));
     this.held.push({ to, packet, left: this.acts });
     return [];
   }

@@ -1,5 +1,4 @@
 import {
-  getOrInsert,
   NULL_DIGEST,
   signMessage,
   type Batch,
@@ -59,7 +58,7 @@ export class EquivocatingLeader implements Adversary {
   }
 
   private twinOf(message: Signed<PrePrepare>, batch: Batch): Batch {
-    return getOrInsert(this.twins, message.digest, () => anotherBatch(this.tools, batch));
+    return this.twins.getOrInsertComputed(message.digest, () => anotherBatch(this.tools, batch));
   }
 
   private propose(message: Signed<PrePrepare>, batch: Batch): Signed {
@@ -110,6 +109,6 @@ export class DoubleVoter implements Adversary {
 
   private digestsAt({ view, sequence }: Signed): Set<Digest> {
     const key = `${String(view)} ${String(sequence)}`;
-    return getOrInsert(this.digestsBySlot, key, () => new Set([NULL_DIGEST]));
+    return this.digestsBySlot.getOrInsertComputed(key, () => new Set([NULL_DIGEST]));
   }
 }

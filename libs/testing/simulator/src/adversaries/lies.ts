@@ -1,5 +1,4 @@
 import {
-  getOrInsert,
   NULL_DIGEST,
   signMessage,
   type Digest,
@@ -36,7 +35,7 @@ export class NewViewLiar implements Adversary {
   }
 
   private once(message: Signed, make: () => Signed): Signed {
-    return getOrInsert(this.forged, message.digest, make);
+    return this.forged.getOrInsertComputed(message.digest, make);
   }
 
   private hide({ view, sequence, stable, prepared, votes = [] }: Signed<ViewChange>): Signed {

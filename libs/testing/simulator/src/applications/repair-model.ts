@@ -1,8 +1,8 @@
-import { toHex, utf8Bytes, type Hash } from '@concordat/protocol';
+import { utf8Bytes, type Hash } from '@concordat/protocol';
 import type { RestorePage } from '@concordat/shared-state';
 import { sortedEntries, type BoardData, type Prediction, type Task } from './board-model';
 
-export const digestOf = (hash: Hash, text: string): string => toHex(hash(utf8Bytes(text)));
+export const digestOf = (hash: Hash, text: string): string => hash(utf8Bytes(text)).toHex();
 
 /** The reference model of a board's pause and restore (Spec §19.8, §19.9). */
 export class RepairModel {

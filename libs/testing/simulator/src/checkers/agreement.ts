@@ -1,5 +1,5 @@
 import type { CommittedBlock, Replica } from '@concordat/consensus';
-import { toHex, type Digest, type MemberIndex, type Millis, type Sequence } from '@concordat/protocol';
+import type { Digest, MemberIndex, Millis, Sequence } from '@concordat/protocol';
 import type { Blame, Checker } from '../watch';
 
 interface Executed {
@@ -80,7 +80,7 @@ export class AgreementChecker implements Checker {
       this.blame('prefix', member, `executed ${String(sequence)} where ${String(expected)} was next`);
     }
     this.position.set(member, sequence);
-    const mine: Executed = { by: member, digest: certificate.digest, outcomes: toHex(outcomes), headDigest };
+    const mine: Executed = { by: member, digest: certificate.digest, outcomes: outcomes.toHex(), headDigest };
     const first = this.log.get(sequence);
     if (first === undefined) {
       this.log.set(sequence, mine);

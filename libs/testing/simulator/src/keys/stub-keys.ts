@@ -5,10 +5,8 @@ import {
   envelopeSigningBytes,
   equalBytes,
   assembleEnvelope,
-  getOrInsert,
   sharedStatementBytes,
   statementBytes,
-  toHex,
   type AggregateVerifier,
   type BlsKey,
   type Committee,
@@ -100,13 +98,13 @@ export class StubSignatures {
 
   /** Registers a node's or operator's key, so that its signatures can be verified. */
   add(key: SimulatedKey): void {
-    this.known.set(toHex(key.publicKey), key);
-    this.owners.set(toHex(stubBlsKey(this.hash, key).publicKey), key);
+    this.known.set(key.publicKey.toHex(), key);
+    this.owners.set(stubBlsKey(this.hash, key).publicKey.toHex(), key);
   }
 
   /** Returns a key that was added. */
   keyOf(publicKey: Uint8Array): SimulatedKey | undefined {
-    return this.known.get(toHex(publicKey));
+    return this.known.get(publicKey.toHex());
   }
 
   /** Returns the BLS key that belongs to a node's key. */
@@ -116,7 +114,7 @@ export class StubSignatures {
 
   /** Returns true if a BLS key has a valid proof of possession. */
   readonly possesses = ({ publicKey, possession }: BlsKey): boolean => {
-    const owner = this.owners.get(toHex(publicKey));
+    const owner = this.owners.get(publicKey.toHex());
     return owner !== undefined && equalBytes(stubBlsKey(this.hash, owner).possession, possession);
   };
 
@@ -134,7 +132,7 @@ export class StubSignatures {
 
   /** Verifies a signature over raw bytes. */
   readonly verifyBytes = (publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean => {
-    const key = this.known.get(toHex(publicKey));
+    const key = this.known.get(publicKey.toHex());
     return key !== undefined && this.scheme.verify(key, bytes, signature);
   };
 
@@ -225,7 +223,7 @@ export class StubSignatures {
   /** Returns true if an envelope's signature is valid. A gateway must have used its key of the given epoch. */
   verifyEnvelopeIn(committee: Committee, envelope: Envelope): boolean {
     const verdicts = envelope.signer.kind === 'client' ? this.verdicts : this.ringOf(committee).verdicts;
-    return getOrInsert(verdicts, envelope.id, () => {
+    return verdicts.getOrInsertComputed(envelope.id, () => {
       const key = this.signerIn(committee, envelope);
       return (
         key !== undefined &&
@@ -263,20 +261,20 @@ export class StubSignatures {
   }
 
   private signerIn(committee: Committee, { signer }: Pick<Envelope, 'signer'>): SimulatedKey | undefined {
-    if (signer.kind === 'client') return this.known.get(toHex(signer.publicKey));
+    if (signer.kind === 'client') return this.known.get(signer.publicKey.toHex());
     const member = committee.indexOf(signer.nodeId);
     return member === undefined ? undefined : this.ringOf(committee).keys[member];
   }
 
   private firstKeyOf({ signer }: Pick<Envelope, 'signer'>): SimulatedKey | undefined {
-    if (signer.kind === 'client') return this.known.get(toHex(signer.publicKey));
+    if (signer.kind === 'client') return this.known.get(signer.publicKey.toHex());
     const number = nodeNumber(signer.nodeId);
     return number === undefined ? undefined : this.first[number];
   }
 
   private ringOf(committee: Committee): Ring {
-    return getOrInsert(this.rings, committee.hash, () => {
-      const keys = committee.table.members.map(({ publicKey }) => this.known.get(toHex(publicKey)));
+    return this.rings.getOrInsertComputed(committee.hash, () => {
+      const keys = committee.table.members.map(({ publicKey }) => this.known.get(publicKey.toHex()));
       return { domain: { swarmId: this.swarm, tableHash: committee.hash }, keys, verdicts: new Map() };
     });
   }

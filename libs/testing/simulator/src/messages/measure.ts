@@ -3,7 +3,6 @@ import {
   cheapestCertificateForm,
   encodeMessage,
   faultsTolerated,
-  getOrInsert,
   PROTOCOL_VERSION,
   type EngineName,
   type MessageKind,
@@ -76,13 +75,13 @@ class Tally implements Checker {
   private readonly sizes = new WeakMap<Signed, number>();
 
   sent(_member: number, _to: number, message: Signed): void {
-    const of = getOrInsert(this.copies, message.kind, () => ({ count: 0, bytes: 0 }));
+    const of = this.copies.getOrInsertComputed(message.kind, () => ({ count: 0, bytes: 0 }));
     of.count++;
     of.bytes += this.sizeOf(message);
   }
 
   private sizeOf(message: Signed): number {
-    return getOrInsert(this.sizes, message, () => encodeMessage(message).length);
+    return this.sizes.getOrInsertComputed(message, () => encodeMessage(message).length);
   }
 }
 

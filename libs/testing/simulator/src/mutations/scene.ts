@@ -1,5 +1,5 @@
 import type { Evidence } from '@concordat/evidence';
-import { encodeMessage, toHex, type EngineName, type MemberIndex, type Signed } from '@concordat/protocol';
+import { encodeMessage, type EngineName, type MemberIndex, type Signed } from '@concordat/protocol';
 import type { AdversaryMaker } from '../adversaries/adversary';
 import { Cluster, START } from '../world/cluster';
 import { CALM } from '../schedules/options';
@@ -77,7 +77,7 @@ export interface SceneResult {
  * Encodes a whole message in hexadecimal, to identify it. The signature alone is not enough, because it does not cover
  * the certificates in a HotStuff message.
  */
-export const bytesOf = (message: Signed): string => toHex(encodeMessage(message));
+export const bytesOf = (message: Signed): string => encodeMessage(message).toHex();
 
 /**
  * Runs the fixed scenario for an engine. Member `liar` is controlled by the adversary from `maker`. Violations of

@@ -1,4 +1,3 @@
-import { toHex } from '@concordat/protocol';
 import { isFailure, type AtRevision, type Outcomes } from '@concordat/shared-state';
 import type { Belief, LocksChecker } from '../checkers/locks';
 import type { Random } from '../random';
@@ -74,7 +73,7 @@ export class LockHolder {
   private *lock(): Acting<boolean> {
     const { handler, random, locks, publicKey } = this.parts;
     const { highestFence, permits } = locks;
-    const call = { name: NAME, call_id: `${toHex(publicKey.subarray(-8))}-${++this.calls}` };
+    const call = { name: NAME, call_id: `${publicKey.subarray(-8).toHex()}-${++this.calls}` };
     this.ttlMs = random.between(500, 550);
     do {
       const askedMs = handler.nowMs;

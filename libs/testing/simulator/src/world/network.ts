@@ -1,4 +1,4 @@
-import { getOrInsert, isRejection, type MemberIndex } from '@concordat/protocol';
+import { isRejection, type MemberIndex } from '@concordat/protocol';
 import { BrokerLinks } from './broker-links';
 import type { EventQueue } from './event-queue';
 import type { SimulatorEvent } from './events';
@@ -222,7 +222,7 @@ export class SimulatedNetwork {
 
   private linkOf(from: MemberIndex, to: MemberIndex): { sent: number; arrived: number } {
     const key = from * LINKS_PER_MEMBER + to;
-    return getOrInsert(this.links, key, () => ({ sent: 0, arrived: 0 }));
+    return this.links.getOrInsertComputed(key, () => ({ sent: 0, arrived: 0 }));
   }
 
   private matches(filter: MessageFilter, from: MemberIndex, to: MemberIndex, packet: Packet): boolean {

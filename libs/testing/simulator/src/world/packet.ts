@@ -6,7 +6,6 @@ import {
   decodePayload,
   encodeMessage,
   Epochs,
-  getOrInsert,
   isRejection,
   provesItself,
   reject,
@@ -88,7 +87,7 @@ export class MessageVerifier {
 
   /** Returns the packet for a message, from the cache if possible. */
   packetOf(message: Signed): Packet {
-    return getOrInsert(this.packets, message, () => packetOf(message));
+    return this.packets.getOrInsertComputed(message, () => packetOf(message));
   }
 
   /**
@@ -97,7 +96,7 @@ export class MessageVerifier {
    */
   viewOf(epochs: Epochs, committee: Committee): VerifierView {
     const key = `${committee.hash}${epochs.newest.hash}`;
-    return getOrInsert(this.views, key, () => {
+    return this.views.getOrInsertComputed(key, () => {
       const { hash, signatures } = this;
       // Copy the epochs, because the node keeps adding to its own instance.
       const known = new Epochs(hash, epochs.all[0]?.table ?? committee.table);

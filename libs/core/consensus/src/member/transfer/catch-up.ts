@@ -1,5 +1,4 @@
 import {
-  merged,
   OBSERVER,
   QUIET_INTERVAL_MS,
   WAITING_IN_STATUS_MAX,
@@ -114,9 +113,7 @@ export class CatchUp implements Connectivity {
   /** Returns the last STATUS received from each member, sorted by member index. */
   peerStates(): PeerState[] {
     return [...this.peers.values()]
-      .map((peer) =>
-        peer.quietIntervalMs === undefined ? peer : merged(peer, { silentFrom: this.quiet.silentFrom(peer) }),
-      )
+      .map((peer) => (peer.quietIntervalMs === undefined ? peer : { ...peer, silentFrom: this.quiet.silentFrom(peer) }))
       .sort((a, b) => a.member - b.member);
   }
 

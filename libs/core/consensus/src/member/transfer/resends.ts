@@ -1,4 +1,4 @@
-import { dropOldest, getOrInsert, type MemberIndex } from '@concordat/protocol';
+import { dropOldest, type MemberIndex } from '@concordat/protocol';
 import { heartbeatMaxMs } from '../../replica-config';
 import type { Context } from '../context';
 
@@ -49,8 +49,12 @@ export class Resends {
   }
 
   private itemOf(member: MemberIndex, key: string): Item {
-    const items = getOrInsert(this.items, member, () => new Map<string, Item>());
-    const item = getOrInsert(items, key, () => ({ missingMs: 0, reportedAt: this.context.at, sentAt: -Infinity }));
+    const items = this.items.getOrInsertComputed(member, () => new Map<string, Item>());
+    const item = items.getOrInsertComputed(key, () => ({
+      missingMs: 0,
+      reportedAt: this.context.at,
+      sentAt: -Infinity,
+    }));
     dropOldest(items, ITEMS_MAX);
     return item;
   }

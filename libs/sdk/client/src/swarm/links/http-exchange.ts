@@ -1,5 +1,5 @@
 import type { HttpCall } from '@concordat/api/routes';
-import { merged, writeJson } from '@concordat/protocol';
+import { writeJson } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
 import { parseAnswer, readBody } from './answer-body';
 import { NotSentError, UnreachableError } from '../errors';
@@ -36,7 +36,7 @@ export async function exchange(
   const forget = onAbort(signal, () => ended.abort());
   let hasResponse = false;
   try {
-    const init = merged(posted, { signal: ended.signal, redirect: 'manual', connectMs });
+    const init = { ...posted, signal: ended.signal, redirect: 'manual' as const, connectMs };
     const response = await fetchText(`${server}${path}`, init);
     hasResponse = true;
     const { status } = response;

@@ -1,5 +1,5 @@
 import { httpCall, routeOf } from '@concordat/api/routes';
-import { bareToken, bearerProtocol, merged, toBase64Url } from '@concordat/protocol';
+import { bareToken, bearerProtocol, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
 import { isOverload } from '../back-off';
 import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError, UntrustedError } from '../errors';
@@ -142,9 +142,7 @@ export class HttpLink implements SwarmLink {
     const waitMs = Number.isInteger(question['wait_ms']) ? Math.max(0, question['wait_ms'] as number) : 0;
     const refusals = this.proving && new AccessRefusals(this.servers.length, this.tokenServers, this.proving.f);
     const kind = { waitMs, isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
-    return this.askInTurn(
-      merged(options, merged(kind, { verb: endpoint, call, endMs, failures: [] as unknown[], refusals })),
-    );
+    return this.askInTurn({ ...options, ...kind, verb: endpoint, call, endMs, failures: [] as unknown[], refusals });
   }
 
   race<T>(rule: RaceRule<T>, options: AskingOptions, ask: (options: AskingOptions) => Promise<T>): Promise<T> {
@@ -190,7 +188,7 @@ export class HttpLink implements SwarmLink {
 
   private targetOf(server: string): HttpTarget & Pick<Exchange, 'token'> {
     const target = this.proving?.members.get(server) ?? this.plain;
-    return merged(target, { token: this.tokenServers.includes(server) ? this.token : target.proof?.() });
+    return { ...target, token: this.tokenServers.includes(server) ? this.token : target.proof?.() };
   }
 
   /** Returns whether a failure is a member's response to the request itself, which another member would repeat. */
@@ -313,7 +311,7 @@ export class HttpLink implements SwarmLink {
 
   private exchange(server: string, sent: Exchange): ReturnType<typeof exchange> {
     const { fetch: fetchText, token } = this.targetOf(server);
-    return exchange(fetchText, server, merged(sent, { token }));
+    return exchange(fetchText, server, { ...sent, token });
   }
 
   private async send(server: string, sent: Sent): Promise<unknown> {

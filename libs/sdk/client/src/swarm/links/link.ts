@@ -1,6 +1,5 @@
 import type { AnswerOf, ApiEndpoint, CallArguments, CallName } from '@concordat/api';
 import { pathFields, responseTimeoutMs, routeOf } from '@concordat/api/routes';
-import { merged } from '@concordat/protocol';
 import { RefusedRequest } from '../../ask-members';
 import type { TicketStore } from '../../tickets/ticket-store';
 import type { SocketLike } from '../live-frames';
@@ -155,10 +154,5 @@ export async function call<N extends CallName>(
     link.ask((route.verb ?? name) as ClientEndpoint, question, each);
   const isQuickRead = route.by === 'member' && route.waits !== true && route.http?.startsWith('GET ') === true;
   const mayRace = isQuickRead && (options?.raced ?? options?.address ?? options?.aside) === undefined;
-  return (await raceAt(
-    link,
-    mayRace ? UNVERIFIED : undefined,
-    merged(options ?? {}, { timeoutMs }),
-    ask,
-  )) as AnswerOf<N>;
+  return (await raceAt(link, mayRace ? UNVERIFIED : undefined, { ...options, timeoutMs }, ask)) as AnswerOf<N>;
 }

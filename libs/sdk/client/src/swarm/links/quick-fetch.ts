@@ -2,7 +2,6 @@ import { Agent as HttpAgent, request as requestHttp, type RequestOptions } from 
 import type * as Https from 'node:https';
 import { urlToHttpOptions } from 'node:url';
 import { RecentCache } from '@concordat/crypto';
-import { getOrInsert, merged } from '@concordat/protocol';
 import { AnswerTooLargeError, ANSWER_BYTES_MAX, type TextResponse } from './answer-body';
 import { NoConnectionError } from './fetch-failure';
 import { onAbort } from '../waiting';
@@ -53,7 +52,7 @@ const directAgents = new Map<string, HttpAgent>();
 function agentFor({ protocol, hostname }: RequestOptions, ca: string | undefined): HttpAgent | undefined {
   const isTls = protocol === 'https:';
   if (!(isTls && ca !== undefined) && !LOCAL.test(hostname ?? '')) return undefined;
-  return getOrInsert(directAgents, isTls ? (ca ?? 'https:') : 'http:', () => {
+  return directAgents.getOrInsertComputed(isTls ? (ca ?? 'https:') : 'http:', () => {
     const options = { keepAlive: true, timeout: IDLE_MS };
     return isTls ? new (https().Agent)({ ...options, ca }) : new HttpAgent(options);
   });
@@ -68,7 +67,7 @@ const send = (
     const target = targetOf(url);
     const isTls = target.protocol === 'https:';
     const agent = agentFor(target, ca);
-    const request = (isTls ? https().request : requestHttp)(merged(target, { method, headers, agent }));
+    const request = (isTls ? https().request : requestHttp)({ ...target, method, headers, agent });
     let isConnected = false;
     let timer: NodeJS.Timeout | undefined;
     const fail = (cause: unknown): void => {

@@ -1,4 +1,3 @@
-import { merged } from '@concordat/protocol';
 import { onAbort, timerMs } from '../waiting';
 import { CopyBudget, STEP_MS } from './copy-budget';
 import type { AskingOptions, RaceRule } from './link';
@@ -64,7 +63,7 @@ class Race<T> {
     };
     return new Promise((resolve, reject) => {
       this.resolve = resolve;
-      this.ask(merged(this.options, { signal: this.ended.signal, raced: this.rule.kind, onSend }))
+      this.ask({ ...this.options, signal: this.ended.signal, raced: this.rule.kind, onSend })
         .finally(() => this.end(false))
         .then((result) => {
           if (this.rule.kind !== 'poll') this.shared.queueing.onResult(this.member, this.elapsedMs);

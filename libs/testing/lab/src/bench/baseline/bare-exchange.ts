@@ -2,7 +2,6 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { signatureSuite } from '@concordat/crypto';
 import { MEMBER_FLAGS } from '@concordat/local-swarm';
-import { toHex } from '@concordat/protocol';
 import { CliError, EXIT } from '@concordat/tooling';
 import { type BarePlan } from './bare-process';
 
@@ -36,11 +35,11 @@ export class BareExchange {
   async start(): Promise<void> {
     const { natsUrl, genesisFile, folder } = this.options;
     const members = this.children.map((child) => ({ child, ...signatureSuite('ed25519').generate() }));
-    const publicKeys = members.map(({ publicKey }) => toHex(publicKey));
+    const publicKeys = members.map(({ publicKey }) => publicKey.toHex());
     await Promise.all(
       members.map(({ child, privateKey }, self) => {
         const logFile = join(folder, `bare-${self}.log`);
-        return ask(child, { self, privateKey: toHex(privateKey), publicKeys, natsUrl, genesisFile, logFile });
+        return ask(child, { self, privateKey: privateKey.toHex(), publicKeys, natsUrl, genesisFile, logFile });
       }),
     );
   }

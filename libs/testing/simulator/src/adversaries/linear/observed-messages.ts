@@ -1,5 +1,4 @@
 import {
-  getOrInsert,
   rootOf,
   timeoutDigest,
   type Digest,
@@ -138,7 +137,7 @@ export class ObservedMessages {
   }
 
   private timeoutsOf(view: View): Map<MemberIndex, Signed<Timeout>> {
-    return getOrInsert(this.timeouts, view, () => new Map<MemberIndex, Signed<Timeout>>());
+    return this.timeouts.getOrInsertComputed(view, () => new Map<MemberIndex, Signed<Timeout>>());
   }
 
   private advance(view: View): void {

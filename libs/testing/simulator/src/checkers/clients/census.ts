@@ -1,5 +1,5 @@
 import type { Version } from '@concordat/page-tree';
-import { asciiText, Reader, toHex, utf8Text } from '@concordat/protocol';
+import { asciiText, Reader, utf8Text } from '@concordat/protocol';
 import { POOL, type Holdings, type Ticket } from '@concordat/shared-state';
 import { isOpen } from '../tickets';
 
@@ -149,7 +149,7 @@ export class Census {
       this.noteAccount(ticket.id, account);
     } else if (space === 'j') {
       this.records.add(numberAt(value, 0));
-      this.recordIds.set(toHex(name), numberAt(value, 0));
+      this.recordIds.set(name.toHex(), numberAt(value, 0));
     } else if (space === 'q') {
       const hasAccount = (new Reader(value.subarray(8)).u16() & 0x4000) !== 0;
       const account = hasAccount ? new Reader(value.subarray(18)).text() : POOL;
@@ -161,8 +161,8 @@ export class Census {
     else if (space === 'T') this.ticketAccounts.set(ticketIdIn(name), asciiText(value));
     else if (space === 'E') {
       const [requester, , account = POOL] = jsonOf(value) as [string, number, string?];
-      this.uploads.set(toHex(name), requester);
-      this.uploadAccounts.set(toHex(name.subarray(8)), account);
+      this.uploads.set(name.toHex(), requester);
+      this.uploadAccounts.set(name.subarray(8).toHex(), account);
     }
   }
 
@@ -189,7 +189,7 @@ export class Census {
       case 'j':
         return firstAccounts.get(numberAt(value, 0));
       case 'e':
-        return firstAccounts.get(this.recordIds.get(toHex(name.subarray(8))) ?? 0);
+        return firstAccounts.get(this.recordIds.get(name.subarray(8).toHex()) ?? 0);
       case 'K':
         return firstAccounts.get(asciiText(name));
       case 'L': {
@@ -198,7 +198,7 @@ export class Census {
       }
       case 'U':
       case 'E':
-        return this.uploadAccounts.get(toHex(name.subarray(-32)));
+        return this.uploadAccounts.get(name.subarray(-32).toHex());
       case 'I':
         return `#${this.parties.get(asciiText(name)) ?? ''}`;
       case 'N':
