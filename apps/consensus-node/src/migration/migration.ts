@@ -55,6 +55,11 @@ interface Round {
   dueMs?: number;
 }
 
+interface Wait {
+  readonly text: string;
+  readonly isRollout?: boolean;
+}
+
 const STEP_INTERVAL_MS = 250;
 /**
  * How long a quorum waits for running members of an older release, from the latest approval. The migration stops such
@@ -71,7 +76,7 @@ export const TURN_MS = 2_000;
  */
 export class Migration {
   private round: Round | undefined;
-  private waitsFor = { text: 'it is contacting the other members', isRollout: false };
+  private waitsFor: Wait = { text: 'it is contacting the other members' };
   private isStepping = false;
   private nextStepMs = -Infinity;
   private hasBegun = false;
@@ -84,7 +89,7 @@ export class Migration {
     if (isServed(table)) return undefined;
     return {
       message: `this member serves no calls until the swarm has migrated from protocol ${protocolOf(table)} to protocol ${OLDEST_SERVED_PROTOCOL}: ${this.waitsFor.text}`,
-      awaitsRollout: this.waitsFor.isRollout,
+      awaitsRollout: this.waitsFor.isRollout === true,
     };
   }
 
@@ -109,30 +114,41 @@ export class Migration {
       this.hasBegun = false;
     } else if (!this.isStepping && monotonicMs() >= this.nextStepMs) {
       this.hasBegun = this.isStepping = true;
-      await this.step();
+      this.waitsFor = (await this.step()) ?? this.waitsFor;
       this.isStepping = false;
       this.nextStepMs = monotonicMs() + STEP_INTERVAL_MS;
     }
   }
 
-  private async step(): Promise<void> {
-    const { nodeId, monotonicMs, order } = this.ports;
+  /** Resolves with what the migration waits for, or with undefined if that is unchanged. */
+  private async step(): Promise<Wait | undefined> {
+    const { monotonicMs } = this.ports;
     const committee = this.ports.committee();
     const round = this.currentRound();
-    if (round.upgrades.length === 0) return this.waitFor('the members are ending the old epoch');
+    if (round.upgrades.length === 0) return { text: 'the members are ending the old epoch' };
     const older = await this.collect(committee, round);
-    if (round !== this.currentRound()) return;
-    const { approvals, upgrades } = round;
+    if (round !== this.currentRound()) return undefined;
+    const { approvals } = round;
     if (!committee.isQuorum(approvals.keys())) {
       const missing = committee.voters.filter((voter) => !approvals.has(voter));
       const names = missing.map((voter) => committee.member(voter)?.nodeId).join(', ');
-      return this.waitFor(`it waits for a quorum, and lacks ${names}. Start them with this release`, older.length > 0);
+      return {
+        text: `it waits for a quorum, and lacks ${names}. Start them with this release`,
+        isRollout: older.length > 0,
+      };
     }
     if (older.length > 0 && monotonicMs() - round.grewMs < ROLLOUT_WAIT_MS) {
       const text = `it waits up to ${ROLLOUT_WAIT_MS / 1_000} s for ${older.join(', ')} to start with this release`;
-      return this.waitFor(text, true);
+      return { text, isRollout: true };
     }
-    this.waitFor('a quorum has approved, and the members are ordering the upgrades');
+    this.waitsFor = { text: 'a quorum has approved, and the members are ordering the upgrades' };
+    await this.submitInTurn(committee, round);
+    return undefined;
+  }
+
+  private async submitInTurn(committee: Committee, round: Round): Promise<void> {
+    const { nodeId, monotonicMs, order } = this.ports;
+    const { approvals, upgrades } = round;
     const self = committee.indexOf(nodeId);
     const turn = committee.voters.filter((voter) => approvals.has(voter)).findIndex((voter) => voter === self);
     round.dueMs ??= monotonicMs();
@@ -189,9 +205,5 @@ export class Migration {
       this.round.approvals.set(self, approvals);
     }
     return this.round;
-  }
-
-  private waitFor(text: string, isRollout = false): void {
-    this.waitsFor = { text, isRollout };
   }
 }
