@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 from unittest import mock
 
-from concordat_client import Key, StateError, Swarm, SwarmError
+from concordat_client import Key, Swarm, SwarmError
 from concordat_client.epochs import Epoch, Epochs
 from concordat_client.protocol_version import OLDEST_SERVED_PROTOCOL
 
@@ -65,15 +65,15 @@ class ServedProtocols(unittest.TestCase):
 
     def test_every_call_fails_before_it_is_sent_if_the_current_protocol_is_too_old(self) -> None:
         self.upgrade(OLDEST_SERVED_PROTOCOL - 1)
-        message = f"^CHANGE_REFUSED: this swarm uses protocol {OLDEST_SERVED_PROTOCOL - 1}, .*: upgrade the members"
+        message = f"^NOT_SUPPORTED: this swarm uses protocol {OLDEST_SERVED_PROTOCOL - 1}, .*: upgrade the members"
         for name, call in CALLS.items():
             with self.subTest(name):
-                self.assertRaisesRegex(StateError, message, call, self.swarm())
+                self.assertRaisesRegex(SwarmError, message, call, self.swarm())
         self.assert_only_the_epoch_was_read()
 
     def test_the_error_is_the_same_if_members_of_protocol_1_reject_every_read(self) -> None:
         self.member.answer = mock.Mock(side_effect=SwarmError(400, "NOT_SUPPORTED", "it takes protocol 2"))
-        self.assertRaisesRegex(StateError, "uses protocol 1, ", self.swarm().state.put, "a", "1")
+        self.assertRaisesRegex(SwarmError, "uses protocol 1, ", self.swarm().state.put, "a", "1")
         self.assert_only_the_epoch_was_read()
 
     def test_an_old_epoch_that_no_quorum_confirms_is_not_reported_as_current(self) -> None:
@@ -91,14 +91,14 @@ class ServedProtocols(unittest.TestCase):
         with mock.patch.dict(os.environ, {"HOME": home, "TMPDIR": home}, clear=True):
             self.upgrade(2)
             self.upgrade(3)
-            self.assertRaisesRegex(StateError, "uses protocol 3, ", self.swarm().state.get, "a")
+            self.assertRaisesRegex(SwarmError, "uses protocol 3, ", self.swarm().state.get, "a")
             self.assertEqual(len(os.listdir(f"{home}/.cache/concordat/epochs")), 1)
             self.upgrade(OLDEST_SERVED_PROTOCOL)
             self.assertEqual(self.swarm().state.put("a", "1"), 7)
 
     def test_a_refused_client_works_after_the_upgrade(self) -> None:
         state = self.swarm().state
-        self.assertRaisesRegex(StateError, "uses protocol 1, ", state.put, "a", "1")
+        self.assertRaisesRegex(SwarmError, "uses protocol 1, ", state.put, "a", "1")
         self.upgrade(OLDEST_SERVED_PROTOCOL)
         self.assertEqual(state.put("a", "1"), 7)
 

@@ -21,7 +21,7 @@ from ..proofs import Proofs
 from ..protocol_version import OLDEST_SERVED_PROTOCOL, is_served
 from ..scope import raise_if_closed
 from .epoch_survey import ANSWER_SECONDS, EpochSurvey
-from .errors import UnprovenError, refusal
+from .errors import UnprovenError
 
 T = TypeVar("T")
 
@@ -108,7 +108,7 @@ class EpochConfirmer:
         self._reach_pin(start + timeout)
 
     def require_served(self, timeout: float) -> float:
-        """Raises CHANGE_REFUSED if the current epoch's protocol is not served. Returns the rest of the timeout.
+        """Raises NOT_SUPPORTED if the current epoch's protocol is not served. Returns the rest of the timeout.
 
         The genesis or a cached epoch may be older than the swarm's last upgrade, so only a confirmed epoch is refused.
         """
@@ -121,8 +121,9 @@ class EpochConfirmer:
             self._await_migration(deadline)
             protocol = self.verify(lambda: epochs.known.protocol, deadline)
             if not is_served(protocol):
-                raise refusal(
-                    "CHANGE_REFUSED",
+                raise SwarmError(
+                    400,
+                    "NOT_SUPPORTED",
                     f"this swarm uses protocol {protocol}, but this client needs protocol {OLDEST_SERVED_PROTOCOL} or "
                     "newer: upgrade the members to this client's release, which migrates the swarm",
                 )
