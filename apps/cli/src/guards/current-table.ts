@@ -31,7 +31,7 @@ export async function needsSeveralOperators(
   try {
     if (member !== undefined) {
       const status = await apiOf(options, session).call('get_cluster_status', {}, { timeoutMs: THRESHOLD_TIMEOUT_MS });
-      return status.operator_threshold > 1;
+      return (status.operator_threshold ?? 1) > 1;
     }
   } catch (thrown) {
     if (!(thrown instanceof CliError)) throw thrown;

@@ -52,7 +52,9 @@ const common = {
   total_nodes: whole,
   byzantine_threshold: whole.describe('f, the number of Byzantine members that the swarm tolerates.'),
   epoch: whole,
-  operator_threshold: whole.describe('The number of operators that must approve a change.'),
+  operator_threshold: whole
+    .exactOptional()
+    .describe('The number of operators that must approve a change. Only in the status.'),
   epoch_ends_at: whole
     .nullable()
     .describe('The last sequence of the current epoch. Null until a membership change is decided.'),
