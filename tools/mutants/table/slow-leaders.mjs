@@ -188,20 +188,6 @@ export const SLOW_LEADERS = [
     killers: [test('consensus/pool')],
   },
   {
-    name: 'failed-view-restores-time',
-    section: '4.6',
-    rule: 'A failed view does not reduce the lateness of its leaders.',
-    patches: [patch('hotstuff/view-pace', 'hasSucceeded || delayMs > 0', 'true')],
-    killers: [test('hotstuff/view-pace')],
-  },
-  {
-    name: 'slow-views-not-shortened',
-    section: '4.6',
-    rule: 'A member shortens the views of slow leaders.',
-    patches: [patch('hotstuff/views', 'Infinity : pace.leftMs', 'Infinity : Infinity')],
-    killers: [test('simulator/scenarios/short-terms')],
-  },
-  {
     name: 'timeout-keeps-long-term',
     section: '4.6',
     rule: 'A timeout certificate ends a long term.',

@@ -169,7 +169,6 @@ describe.each(NAMINGS)('swarm selection by %s', (_, namingOf) => {
 describe('the CLI with CONCORDAT_URL set to a remote cluster', () => {
   it.each([
     'guard override level enhanced',
-    'guard override release --node-id node-0',
     'audit log export log.json',
     'audit log tail',
     'down',

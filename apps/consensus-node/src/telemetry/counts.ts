@@ -43,11 +43,8 @@ export class TrafficCounts {
 /**
  * Counts the failed views of one HotStuff epoch. A view fails if it produces no block (Spec §4).
  *
- * Each block uses exactly one view, so the number of failures up to a decision is the decision's view minus the number
- * of blocks. All members compute the same number. Failures after the last decision are counted locally.
- *
- * Long terms skip views and end with a planned timeout certificate (Spec §4.6). There, a member counts only the views
- * that it has itself abandoned for another reason.
+ * Terms skip views and end with a planned timeout certificate (Spec §4.6), so a member counts only the views that it has
+ * itself abandoned for another reason.
  */
 export class FailedViews {
   private before = 0;
@@ -56,10 +53,7 @@ export class FailedViews {
   private leftView: View | undefined;
 
   /** `base` is the last sequence of the previous epoch. */
-  constructor(
-    private readonly base: Sequence,
-    private readonly hasLongTerms = false,
-  ) {}
+  constructor(private readonly base: Sequence) {}
 
   /** The number of views that have failed since this member's latest decision. */
   get sinceDecision(): number {
@@ -74,7 +68,7 @@ export class FailedViews {
   /** Records that a sequence was decided in a view. Sequences of earlier epochs are ignored. */
   onDecided(sequence: Sequence, view: View): void {
     if (sequence <= this.base) return;
-    this.before = this.hasLongTerms ? this.total : Math.max(this.before, view - (sequence - this.base));
+    this.before = this.total;
     this.since = 0;
     if (view >= (this.leftView ?? Infinity)) this.leftView = undefined;
   }
@@ -86,7 +80,7 @@ export class FailedViews {
 
   /** Records that a quorum abandoned a view. */
   onFailed(): void {
-    if (this.leftView !== undefined || !this.hasLongTerms) this.since += 1;
+    if (this.leftView !== undefined) this.since += 1;
     this.leftView = undefined;
   }
 }

@@ -64,7 +64,7 @@ export class HostTelemetry {
     const { engine, baseSequence } = options.first.table;
     const intervalMs = FAILED_VIEW_LINES_MS[engine];
     this.phases = new PhaseClock(metrics, monotonicMs);
-    this.failedViews = new FailedViews(baseSequence, options.first.hasLongTerms);
+    this.failedViews = new FailedViews(baseSequence);
     this.epochStopwatch = new EpochStopwatch(metrics.epochChangeSeconds, monotonicMs);
     this.enteredLog = new SparseLog((fields) => logger.info(fields, 'entered view'), intervalMs, monotonicMs);
     this.termLog = new SparseLog((fields) => logger.info(fields, 'left view'), intervalMs, monotonicMs);
@@ -153,7 +153,7 @@ export class HostTelemetry {
   onEpochBegan(): void {
     const { committee, logger } = this.options;
     const { epoch, baseSequence, members, f } = committee().table;
-    this.failedViews = new FailedViews(baseSequence, committee().hasLongTerms);
+    this.failedViews = new FailedViews(baseSequence);
     const fields = { epoch, from: baseSequence + 1, members: members.map(({ nodeId }) => nodeId), f };
     logger.info({ ...fields, took_ms: this.epochStopwatch.stop() }, 'a new epoch began');
   }

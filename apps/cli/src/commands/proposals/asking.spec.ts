@@ -29,6 +29,7 @@ const active = {
   view: 0,
 };
 const clusterStatus = {
+  disk: { used_bytes: 3 << 20, free_bytes: 2 ** 30, accepts_writes: true, days_left: 90 },
   epoch: 2,
   stable_sequence: 128,
   current_view: 0,
@@ -327,6 +328,9 @@ describe('proposal and status commands', () => {
       epoch              2; epoch 3 begins with sequence 321
       view changes       0
       proven Byzantine   0
+      disk               3.0 MiB used, 1.0 GiB free
+      retention          keeps all decisions
+      disk days left     90 at 0.0 MiB per day
       ┌────────┬─────────┬────────┬────────────┬──────────┬───────────┐
       │ node   │ state   │ role   │ reputation │ isolated │ decisions │
       ├────────┼─────────┼────────┼────────────┼──────────┼───────────┤

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { isNoteRefusal, type NoteContent, NoteReader } from '@concordat/guards';
-import { fromBase64Url, isRefusal, operationBytes, parseOperation, swarmId, type Genesis } from '@concordat/protocol';
+import { swarmId, type Genesis } from '@concordat/protocol';
 import { EXIT, readGenesisFile } from '@concordat/tooling';
 import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
 import { run, type Captured } from '../../testing/captured';
@@ -14,7 +14,6 @@ describe("`concordat guard override` (an operator's manual command to the threat
   let genesis: Genesis;
   let server: FakeServer;
   let reader: NoteReader;
-  let refusal: string | undefined;
   const heard: NoteContent<'override'>[] = [];
 
   beforeAll(async () => {
@@ -39,12 +38,9 @@ describe("`concordat guard override` (an operator's manual command to the threat
         if (isNoteRefusal(note))
           return { status: 403, body: { error: { code: 'UNAUTHORISED', message: note.refused } } };
         heard.push(note.content);
-        return { body: { done: refusal === undefined, detail: refusal ?? 'so be it' } };
+        return { body: { done: true, detail: 'so be it' } };
       },
     });
-  });
-  afterEach(() => {
-    refusal = undefined;
   });
   afterAll(async () => {
     await server.close();
@@ -67,27 +63,6 @@ describe("`concordat guard override` (an operator's manual command to the threat
   it('`view-change` requests a leader change for the epoch and view that the cluster currently reports', async () => {
     expect((await override('view-change', '--server', server.url)).exitCode).toBe(EXIT.done);
     expect(heard.at(-1)).toEqual({ kind: 'members', command: { kind: 'view-change', epoch: 2, view: 7 } });
-  });
-
-  it("`release`, which restores a member's suspended voting rights, sends a membership change signed by the operator", async () => {
-    expect((await override('release', '--node-id', 'node-2')).exitCode).toBe(EXIT.done);
-    const sent = heard.at(-1);
-    if (sent?.kind !== 'change') throw new Error('it changes the member table');
-    const operation = parseOperation(sent.operation);
-    if (isRefusal(operation)) throw new Error(operation.refused);
-    expect(operation).toMatchObject({ kind: 'release', node_id: 'node-2' });
-    const [operator = new Uint8Array(0)] = genesis.table.operators;
-    const bytes = operationBytes(swarmId(nativeHash, genesis), operation);
-    expect(suite.verify(operator, bytes, fromBase64Url(sent.approval))).toBe(true);
-  });
-
-  it("suggests clock skew as the cause of a rejected nonce only if the operator's previous nonce is a future timestamp", async () => {
-    const told = async (highest: number): Promise<string> => {
-      refusal = `nonce 7 is not above ${highest}, operator 0's last`;
-      return (await override('release', '--node-id', 'node-2')).out;
-    };
-    expect(await told(Date.now() + 3_600_000)).toMatch(/a clock that was ahead.*`concordat member release`/);
-    expect(await told(7)).toBe("nonce 7 is not above 7, operator 0's last\n");
   });
 
   it('reports an error for an unknown protection level (strictness of threat response), and for a missing --node-id', async () => {

@@ -1,5 +1,4 @@
-import { highestNonceIn } from '@concordat/consensus';
-import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote, type OperatorCommand } from '@concordat/guards';
+import { PROTECTION_LEVELS, type ProtectionLevel, type OperatorCommand } from '@concordat/guards';
 import { type MemberChange, toBase64Url } from '@concordat/protocol';
 import { EXIT, type ExitCode, CliError } from '@concordat/tooling';
 import { Argument, type Command, type Option } from 'commander';
@@ -27,39 +26,20 @@ interface OverrideOptions extends ApprovalOptions {
 export const orchestratorOption = (): Option =>
   new PartOption('orchestrator', '--orchestrator <url>', 'URL of the orchestrator');
 
-type Write = (signer: OperatorSigner) => SignedNote<'override'>;
-
-/**
- * Adds a hint to the orchestrator's rejection if the rejection reports a nonce that is later than this machine's clock
- * (nonces are timestamps). The CLI deliberately does not retry with a higher nonce. If it did, a dishonest orchestrator
- * could report a nonce far in the future, keep the newly signed change, and submit that change at any later time.
- */
-function explained(detail: string): string {
-  if ((highestNonceIn(detail) ?? 0) <= Date.now()) return detail;
-  return `${detail}: the earlier nonce was taken from a clock that was ahead of this machine's clock. Use \`concordat member isolate\` or \`concordat member release\` instead, which need no nonce`;
-}
-
-async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
-  const note = write(new OperatorSigner(options.genesis, options.operatorKey));
+async function send(command: OperatorCommand, options: OverrideOptions, session: Session): Promise<ExitCode> {
+  const note = new OperatorSigner(options.genesis, options.operatorKey).override(command);
   const url = options.orchestrator ?? session.target.address('orchestrator');
   const outcome = await apiAt(url, session, OrchestratorApi).call('override_protection', note);
-  const detail = explained(outcome.detail);
-  session.output.result({ ...outcome, detail }, () => detail);
+  session.output.result(outcome, () => outcome.detail);
   return outcome.done ? EXIT.done : EXIT.no;
 }
 
-const needsApprovals = async (options: OverrideOptions, session: Session): Promise<boolean> =>
-  options.out !== undefined || needsSeveralOperators(options, session);
-
-async function changeMember(change: MemberChange, options: OverrideOptions, session: Session): Promise<ExitCode> {
-  // A note to the orchestrator cannot carry `--force`.
-  if (options.force === true || (await needsApprovals(options, session)))
-    return printApplied(await approveChange(change, options, session), options, session);
-  return send(options, session, (signer) => signer.change({ ...change, nonce: Date.now() }));
-}
+const changeMember = async (change: MemberChange, options: OverrideOptions, session: Session): Promise<ExitCode> =>
+  printApplied(await approveChange(change, options, session), options, session);
 
 async function instruct(command: OperatorCommand, options: OverrideOptions, session: Session): Promise<ExitCode> {
-  if (!(await needsApprovals(options, session))) return send(options, session, (signer) => signer.override(command));
+  if (options.out === undefined && !(await needsSeveralOperators(options, session)))
+    return send(command, options, session);
   const { id, revision } = await approveChange({ kind: 'override', command }, options, session);
   const url = options.orchestrator ?? session.target.urlsOf('orchestrator')[0];
   if (url === undefined) {
@@ -84,8 +64,8 @@ async function instruct(command: OperatorCommand, options: OverrideOptions, sess
 }
 
 /**
- * Registers `concordat guard override` and its subcommands. With an operator threshold of 1, each sends a signed note
- * to the orchestrator. With a higher threshold, each approves a change.
+ * Registers `concordat guard override` and its subcommands. With an operator threshold of 1, those that change no
+ * member send a signed note to the orchestrator. Otherwise each approves a change.
  */
 export function registerOverride(program: Command, session: Session): void {
   const override = program

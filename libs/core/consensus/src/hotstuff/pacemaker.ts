@@ -54,11 +54,6 @@ export class Pacemaker {
     return doubled(this.config.baseMs(), this.failed, this.config.maxMs);
   }
 
-  /** The number of views that have failed since the last decision. */
-  get failedViews(): number {
-    return this.failed;
-  }
-
   /** Handles a quorum certificate for a block of `view`. Returns true if this member enters a new view. */
   onCertified(view: View): boolean {
     return this.enter((view + 1) as View);

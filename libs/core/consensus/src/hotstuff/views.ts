@@ -19,15 +19,12 @@ import type { Chain } from './chain';
 import { Pacemaker } from './pacemaker';
 import type { Safety } from './safety';
 import { TermLimit } from './term-limit';
-import { ViewPace } from './view-pace';
 
 /**
  * The fraction of the view timeout that applies when the view's leader, or the next leader (which collects the votes),
  * is unreachable.
  */
 const ABSENT_SHARE = 1 / 8;
-/** A faulty member can make at most three views fail in a row: the one whose votes it collects, and two that it leads. */
-const VIEWS_PER_MEMBER = 3;
 /**
  * The number of additional views in which a member does not vote after an incomplete write to its vote log. The lost
  * records may have contained votes up to this many views after the highest view that the member still knows. Views that
@@ -38,8 +35,7 @@ const TORN_VIEWS = 4;
 /** Manages views (Spec §4.6): the current view, the certificates that justify it, and its timeout. */
 export class Views {
   private readonly pacemaker: Pacemaker;
-  /** Exactly one of these two rules against slow leaders applies, depending on the epoch's protocol. */
-  private readonly pace: ViewPace | undefined;
+  /** Undefined in an old epoch with short terms, which members only end. */
   private readonly term: TermLimit | undefined;
   /**
    * The quorum certificate with the highest view (highQC in the HotStuff paper). Undefined while only the epoch's root
@@ -55,7 +51,7 @@ export class Views {
   private readonly timeouts = new Map<MemberIndex, Verified<Timeout>>();
   private timed: RunningTimer | undefined;
   private timedView: View | undefined;
-  /** The view's whole timeout, if the timer was set to a shorter time by a rule against slow leaders. Otherwise 0. */
+  /** The view's whole timeout, if the timer was set to a shorter time by the end of the term. Otherwise 0. */
   private shortenedFromMs = 0;
 
   constructor(
@@ -69,7 +65,6 @@ export class Views {
       maxMs: context.config.viewChangeTimeoutMaxMs,
     });
     if (context.committee.hasLongTerms) this.term = new TermLimit(context);
-    else this.pace = new ViewPace(context);
     this.syncContext();
   }
 
@@ -137,7 +132,6 @@ export class Views {
     const mustPropose = !isHere || this.chain.hasUndecided(digest) || this.endsEpoch;
     this.apply(certificate);
     if (!this.pacemaker.onCertified(view)) return;
-    this.pace?.end(true);
     this.timeoutCertificate = undefined;
     this.mustPropose = mustPropose;
     this.syncContext();
@@ -145,7 +139,6 @@ export class Views {
 
   private onTimeoutCertificate(timeouts: TimeoutCertificate): void {
     if (!this.pacemaker.onTimeoutCertificate(timeouts.view)) return;
-    this.pace?.end(false);
     this.timeoutCertificate = timeouts;
     // The new leader must propose even if its pool is empty. A quorum timed out, which shows that those members were
     // waiting for a proposal.
@@ -292,23 +285,18 @@ export class Views {
       if (this.timedView !== undefined) this.context.emit({ kind: 'cancelTimer', timer: 'progress' });
       this.timed = undefined;
       this.timedView = undefined;
-      this.pace?.cancel();
     } else if (this.timedView !== view) {
       const absentMs = this.pacemaker.lengthMs * ABSENT_SHARE;
       const lengthMs = this.areLeadersReachable(touch) ? this.pacemaker.lengthMs : absentMs;
-      this.pace?.start();
       this.startTimer(lengthMs, Math.min(lengthMs, Math.max(absentMs, this.allowedMs)));
     }
   }
 
-  /** The time that the rule against slow leaders leaves for the current view. */
+  /** The time that the term leaves for the current view. */
   private get allowedMs(): number {
-    const { context, pace, pacemaker, term } = this;
+    const { context, term } = this;
     // A leader ends its term only between two blocks.
-    if (term !== undefined) return context.leader === context.self ? Infinity : term.leftMs;
-    // If more views have failed than faulty members can explain, the network is slow, and only the timeout applies.
-    const isNetworkSlow = pacemaker.failedViews >= VIEWS_PER_MEMBER * context.committee.f;
-    return pace === undefined || isNetworkSlow ? Infinity : pace.leftMs;
+    return term === undefined || context.leader === context.self ? Infinity : term.leftMs;
   }
 
   /**
@@ -317,10 +305,8 @@ export class Views {
    */
   onTimer(touch: Connectivity): void {
     if (!this.expectsProgress) this.timedView = undefined;
-    else if (touch.isOutOfTouch) {
-      this.pace?.cancel();
-      this.startTimer(this.context.config.statusIntervalMs);
-    } else this.extendOrGiveUp(touch);
+    else if (touch.isOutOfTouch) this.startTimer(this.context.config.statusIntervalMs);
+    else this.extendOrGiveUp(touch);
   }
 
   /** Extends the view in short steps, so that it ends as soon as the reason for the extension no longer holds. */
@@ -332,8 +318,7 @@ export class Views {
     const leftMs = (this.timed?.startedAt ?? -Infinity) + lengthMs - at;
     const delayMs = Math.ceil(Math.min(leftMs, allowedMs, timeouts.viewMs * ABSENT_SHARE));
     if (delayMs > 0) this.context.emit({ kind: 'startTimer', timer: 'progress', delayMs });
-    else if (leftMs <= 0) this.giveUp(view, 'timeout');
-    else this.giveUp(view, this.term === undefined ? 'slow-leader' : 'term');
+    else this.giveUp(view, leftMs <= 0 ? 'timeout' : 'term');
   }
 
   /**

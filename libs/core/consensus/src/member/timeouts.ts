@@ -82,11 +82,6 @@ export class Timeouts {
     return Math.max(pauseMs, areLeadersReachable && transitMs > 0 ? this.viewMs + transitMs : 0);
   }
 
-  /** HotStuff: the time by which the views of one pair of leaders may be late in total. */
-  get viewLatenessMaxMs(): number {
-    return Math.max(this.progressMs, this.leastViewMs(true));
-  }
-
   /** HotStuff: the additional time that a leader's heartbeat may take. */
   get heartbeatGraceMs(): number {
     return this.isBusy() ? GRACE_INTERVALS_WHILE_BUSY * this.config.statusIntervalMs : 0;

@@ -5,31 +5,24 @@ import { shareKept, STEADY, SteadyLoad } from '../testing/steady-load';
 const clientsAt = (count: number, ...members: number[]) => members.flatMap((at) => Array<number>(count).fill(at));
 const stalls = (stalling: Stalling, member = 0): Liar => ({ member, strategy: 'slow-leader', stalling });
 
-// long-terms.full.spec.ts covers HotStuff from protocol 6 on.
-describe.each([
-  { engine: 'pbft', protocol: STEADY.protocol },
-  { engine: 'hotstuff', protocol: 5 },
-] as const)('with $engine', ({ engine, protocol }) => {
+// long-terms.full.spec.ts covers HotStuff.
+describe('with PBFT', () => {
   describe('honest clients keep 0.7 of their throughput and wait at most 2 s', () => {
     it.each(STALLINGS)('if a leader stalls (%s) and all clients use one member', (stalling) => {
-      expect(shareKept({ engine, protocol, liars: [stalls(stalling)] }, clientsAt(12, 3))).toBeGreaterThan(0.7);
-    });
-
-    it.each(STALLINGS)('if a leader stalls (%s) in protocol 1', (stalling) => {
-      expect(shareKept({ engine, protocol: 1, liars: [stalls(stalling)] }, clientsAt(4, 1, 2, 3))).toBeGreaterThan(0.7);
+      expect(shareKept({ liars: [stalls(stalling)] }, clientsAt(12, 3))).toBeGreaterThan(0.7);
     });
 
     it('if two of seven members stall', () => {
       const liars = [stalls('long-pauses'), stalls('trickle', 1)];
-      expect(shareKept({ engine, protocol, members: 7, f: 2, liars }, [2, 3, 4, 5])).toBeGreaterThan(0.7);
+      expect(shareKept({ members: 7, f: 2, liars }, [2, 3, 4, 5])).toBeGreaterThan(0.7);
     });
 
     it('if a leader withholds its votes and sends its proposals late to one member', () => {
       const attack = ({ cluster }: SteadyLoad) => {
-        cluster.network.impose(lost({ from: [0], kinds: ['commit', 'vote'] }));
-        cluster.network.impose(late(100, { from: [0], to: [3], kinds: ['prePrepare', 'proposal'] }));
+        cluster.network.impose(lost({ from: [0], kinds: ['commit'] }));
+        cluster.network.impose(late(100, { from: [0], to: [3], kinds: ['prePrepare'] }));
       };
-      expect(shareKept({ engine, protocol }, [1, 2, 3], attack)).toBeGreaterThan(0.7);
+      expect(shareKept({}, [1, 2, 3], attack)).toBeGreaterThan(0.7);
     });
   });
 
@@ -45,13 +38,13 @@ describe.each([
       ['if all members are far apart', { network: distant, roundTripMs: 140 }, clientsAt(3, 1, 2, 3)],
       ['if all disks are slow', { disk: { ...STEADY.disk, syncMinMs: 5, syncMaxMs: 30 } }, [1, 2, 3]],
     ])('%s', (_, options, clients) => {
-      const load = new SteadyLoad({ engine, protocol, ...options }, clients);
+      const load = new SteadyLoad({ ...options }, clients);
       expect(load.run(4_900)).toBeGreaterThan(30);
       expect(load.viewsLeft).toBe(0);
     });
 
     it('if only the leader is distant', () => {
-      const load = new SteadyLoad({ engine, protocol, distancesMs: [86] }, [1, 2, 3]);
+      const load = new SteadyLoad({ distancesMs: [86] }, [1, 2, 3]);
       for (const link of [{ from: [0] }, { to: [0] }]) load.cluster.network.impose(late(40, link));
       expect(load.run(4_900)).toBeGreaterThan(30);
       expect(load.viewsLeft).toBe(0);
