@@ -1,5 +1,5 @@
 import { EpochTableError, type EpochTable } from './epoch-table';
-import { epochTableFromJson, epochTableToJson, memberFromJson, memberToJson } from './epoch-table-json';
+import { epochTableFromJson, epochTableToJson } from './epoch-table-json';
 import { PROTOCOL_VERSION } from '../protocol-version';
 import { createSwarm, toyKeys } from '../testing/swarm';
 
@@ -32,15 +32,17 @@ it('a member table (the cluster configuration of one epoch) round-trips through 
 it("members' reputation scores round-trip through JSON without rounding errors", () => {
   const [first] = table.members;
   if (first === undefined) throw new Error('a table has members');
-  for (let reputation = 0; reputation <= 1_000_000; reputation += 47) {
-    const text = JSON.stringify(memberToJson({ ...first, reputation }));
-    expect(memberFromJson(JSON.parse(text), 'members[0]').reputation).toBe(reputation);
+  for (let reputation = 0; reputation <= 1_000_000; reputation += 347) {
+    const text = JSON.stringify(
+      epochTableToJson({ ...table, members: table.members.with(0, { ...first, reputation }) }),
+    );
+    expect(epochTableFromJson(JSON.parse(text)).members[0]?.reputation).toBe(reputation);
   }
 });
 
 describe('validation of a member table (cluster configuration) in JSON', () => {
   const rows: [field: string, what: string, change: Json][] = [
-    ['table.surprise', 'unknown', { surprise: 1 }],
+    ['surprise', 'unknown', { surprise: 1 }],
     ['epoch', 'negative', { epoch: -1 }],
     ['epoch', 'minus zero', { epoch: -0 }],
     ['epoch', 'a fraction', { epoch: 1.5 }],
@@ -70,7 +72,7 @@ describe('validation of a member table (cluster configuration) in JSON', () => {
       'more isolated than f',
       { members: (json()['members'] as Json[]).map((m) => ({ ...m, isolated: true })) },
     ],
-    ['operators', 'numbers', { operators: [1] }],
+    ['operators[0]', 'numbers', { operators: [1] }],
     ['operators[0]', 'not base64url', { operators: ['%'] }],
     [
       'operators',

@@ -117,8 +117,8 @@ describe('field validation of a genesis file (initial cluster configuration)', (
     return { members: [first, { ...others[0], ...change }, ...others.slice(1)] };
   };
   const rows: [field: string, what: string, change: Json][] = [
-    ['genesis.surprise', 'unknown', { surprise: 1 }],
-    ['genesis.epoch', 'not configurable', { epoch: 0 }],
+    ['surprise', 'unknown', { surprise: 1 }],
+    ['epoch', 'not configurable', { epoch: 0 }],
     ['format', 'another version', { format: 'concordat.genesis.v2' }],
     ['swarm', 'not a valid NATS subject token', { swarm: 'a.b' }],
     ['swarm', 'empty', { swarm: '' }],

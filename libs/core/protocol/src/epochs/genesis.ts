@@ -1,7 +1,5 @@
 import {
   checkEpochTable,
-  EpochTableError,
-  MEMBERS_MAX,
   REPUTATION_ONE,
   SIGNATURE_BYTES,
   type CertificateForm,
@@ -11,25 +9,22 @@ import {
 } from './epoch-table';
 import { encodeEpochTable } from './epoch-table-codec';
 import {
-  checkReadTable,
-  knownFields,
-  listAt,
-  memberFromJson,
   memberToJson,
-  OPERATOR_KEYS,
-  operatorsFromJson,
   operatorsToJson,
-  SETTING_KEYS,
-  settingsFromJson,
+  OPTIONAL_TABLE_FIELDS,
   settingsToJson,
-  textAt,
+  shaped,
+  TABLE_FIELDS,
+  tableOf,
+  trueOrAbsent,
 } from './epoch-table-json';
 import { digestBytes, purposeDigest, type Hash } from '../hash';
-import { isId, type Digest, type Epoch, type Sequence } from '../ids';
+import { type Digest, type Epoch, type Sequence } from '../ids';
+import { exactly, hexDigest, id, record } from '../json/checks';
 import { BROKER_PAYLOAD_BYTES } from '../transport/broker';
 import { wireLimits } from '../limits';
 import { PROTOCOL_VERSION } from '../protocol-version';
-import { encodePredecessor, predecessorFromJson, predecessorToJson, type Predecessor } from './predecessor';
+import { encodePredecessor, predecessorOf, predecessorShape, predecessorToJson, type Predecessor } from './predecessor';
 import { faultsTolerated, quorumByCount } from './quorum';
 import { Writer } from '../wire';
 
@@ -149,46 +144,25 @@ export const genesisToJson = ({ swarm, random, table, local, predecessor }: Gene
   ...operatorsToJson(table),
 });
 
-const GENESIS_KEYS = [
-  'format',
-  'swarm',
-  'random',
-  'local',
-  'predecessor',
-  ...SETTING_KEYS,
-  'members',
-  ...OPERATOR_KEYS,
-];
+const genesisShape = record(
+  { format: exactly('concordat.genesis.v1'), swarm: id, random: hexDigest, ...TABLE_FIELDS },
+  { local: trueOrAbsent, predecessor: predecessorShape, ...OPTIONAL_TABLE_FIELDS },
+);
 
 /**
  * Parses and validates the JSON value of a `genesis.json` file. Throws an EpochTableError that names the invalid field.
  */
 export function genesisFromJson(value: unknown): Genesis {
-  const fields = knownFields(value, 'genesis', GENESIS_KEYS);
-  if (fields['format'] !== 'concordat.genesis.v1') throw new EpochTableError('format', 'must be concordat.genesis.v1');
-  const swarm = textAt(fields, 'swarm');
-  if (!isId(swarm)) throw new EpochTableError('swarm', 'must be [A-Za-z0-9_-]{1,63}');
-  const random = textAt(fields, 'random');
-  if (!/^[0-9a-f]{64}$/.test(random)) throw new EpochTableError('random', 'must be 64 lower-case hex characters');
-  const { local, predecessor } = fields;
-  if (local !== undefined && local !== true) throw new EpochTableError('local', 'must be true, or absent');
-  const table: EpochTable = {
-    epoch: 0 as Epoch,
-    baseSequence: 0 as Sequence,
-    ...settingsFromJson(fields),
-    members: listAt(fields, 'members', MEMBERS_MAX).map((member, index) => ({
-      ...memberFromJson(member, `members[${String(index)}]`),
-      isolated: false,
-    })),
-    ...operatorsFromJson(fields),
-  };
-  checkReadTable(table);
+  const json = shaped(genesisShape, value, 'genesis');
+  const { swarm, random, local, predecessor } = json;
+  const members = json.members.map((member) => ({ ...member, isolated: false }));
+  const table = tableOf({ ...json, epoch: 0, base_sequence: 0, members });
   return {
     swarm,
     random: random as Digest,
     table,
     ...(local === true ? { local } : {}),
-    ...(predecessor !== undefined && { predecessor: predecessorFromJson(predecessor, table) }),
+    ...(predecessor !== undefined && { predecessor: predecessorOf(predecessor, table) }),
   };
 }
 

@@ -1,8 +1,8 @@
 import type { Digest } from '../ids';
+import { type Checked, hexDigest, integer, record } from '../json/checks';
 import { hadFeature } from '../protocol-version';
 import { Writer } from '../wire';
 import { EpochTableError, type EpochTable } from './epoch-table';
-import { knownFields, textAt } from './epoch-table-json';
 
 /** The part of a genesis that makes a swarm start from a snapshot of another swarm (Spec §7.13). */
 export interface Predecessor {
@@ -38,31 +38,23 @@ export const predecessorToJson = (predecessor: Predecessor): Record<string, unkn
   initial_state: predecessor.initialState,
 });
 
-/** Parses the output of `predecessorToJson`, for a genesis with this table. Throws an EpochTableError. */
-export function predecessorFromJson(value: unknown, table: EpochTable): Predecessor {
+/** The shape of the output of `predecessorToJson`. */
+export const predecessorShape = record({
+  swarm_id: hexDigest,
+  origin_id: hexDigest,
+  sequence: integer(0),
+  stopped_at: integer(0, STOPPED_AT_MAX),
+  initial_state: hexDigest,
+});
+
+/** Converts the predecessor of a genesis with this table. Throws an EpochTableError. */
+export function predecessorOf(json: Checked<typeof predecessorShape>, table: EpochTable): Predecessor {
   if (!hadFeature(table, 'snapshotSuccessors')) throw new EpochTableError('predecessor', 'requires protocol 3');
-  const fields = knownFields(value, 'predecessor', [
-    'swarm_id',
-    'origin_id',
-    'sequence',
-    'stopped_at',
-    'initial_state',
-  ]);
-  const digestAt = (key: string): Digest => {
-    const text = textAt(fields, key, `predecessor.${key}`);
-    if (/^[0-9a-f]{64}$/.test(text)) return text as Digest;
-    throw new EpochTableError(`predecessor.${key}`, 'must be 64 lower-case hex characters');
-  };
-  const countAt = (key: string, max: number): number => {
-    const count = fields[key];
-    if (typeof count === 'number' && Number.isInteger(count) && count >= 0 && count <= max) return count;
-    throw new EpochTableError(`predecessor.${key}`, `must be an integer from 0 to ${max}`);
-  };
   return {
-    swarmId: digestAt('swarm_id'),
-    originId: digestAt('origin_id'),
-    sequence: countAt('sequence', Number.MAX_SAFE_INTEGER),
-    stoppedAt: countAt('stopped_at', STOPPED_AT_MAX),
-    initialState: digestAt('initial_state'),
+    swarmId: json.swarm_id as Digest,
+    originId: json.origin_id as Digest,
+    sequence: json.sequence,
+    stoppedAt: json.stopped_at,
+    initialState: json.initial_state as Digest,
   };
 }

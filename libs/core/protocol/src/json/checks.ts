@@ -59,6 +59,10 @@ export const canonicalInteger =
 export const ratio: Check<number> = (value) =>
   must(typeof value === 'number' && value >= 0 && value <= 1, 'not_fraction');
 
+/** Accepts any number but -0, which canonical JSON writes as 0. */
+export const anyNumber: Check<number> = (value) =>
+  must(typeof value === 'number' && !Object.is(value, -0), 'not_number');
+
 export const anyString: Check<string> = (value) => must(typeof value === 'string', 'not_string');
 
 /** Accepts a string of at most `max` UTF-16 code units. */
@@ -172,6 +176,7 @@ export function variants(tag: string, fields: Readonly<Record<string, Checks>>):
 const MESSAGES: Readonly<Record<string, string>> = {
   not_boolean: 'must be true or false',
   not_integer: 'must be an integer from {min} to {max}',
+  not_number: 'must be a number',
   not_fraction: 'must be a number from 0 to 1',
   not_string: 'must be text',
   not_short_string: 'must be text of at most {max} characters',
@@ -186,13 +191,17 @@ const MESSAGES: Readonly<Record<string, string>> = {
   missing_property: 'is missing',
 };
 
-/** Describes a problem of the value at `path`. The top-level value has an empty path, and is called `whole`. */
-export function problemMessage(problem: Problem, path: string, whole = 'it'): string {
+/** Returns the invalid field of the value at `path`, and what is wrong with it. The top-level value is called `whole`. */
+export function describeProblem(problem: Problem, path: string, whole: string): [field: string, text: string] {
   const { reason, params } = problem;
   const part = pathOf(problem) + (reason === 'unknown_property' ? `.${String(params['name']).slice(0, 80)}` : '');
   const field = path === '' ? part.replace(/^\./, '') : path + part;
-  return `${field === '' ? whole : field} ${fillTemplate(MESSAGES[reason] ?? reason, params)}`;
+  return [field === '' ? whole : field, fillTemplate(MESSAGES[reason] ?? reason, params)];
 }
+
+/** Describes a problem of the value at `path`, which is empty for the top-level value. */
+export const problemMessage = (problem: Problem, path: string, whole = 'it'): string =>
+  describeProblem(problem, path, whole).join(' ');
 
 /** A JSON value does not have the expected shape. `message` names the invalid field. */
 export class ShapeError extends Error {

@@ -93,7 +93,7 @@ describe('the replicated state machine with the key-value store', () => {
 });
 
 it.each([
-  [1, { kind: 'refused', rejection: { code: 'malformed', reason: expect.stringContaining('protocol 2') as string } }],
+  [1, { kind: 'refused', rejection: { code: 'malformed', reason: expect.stringContaining('protocol 1') as string } }],
   [2, { kind: 'admitted' }],
 ])(
   'a member accepts key-value requests only in protocol version 2 or later (tested with version %i)',

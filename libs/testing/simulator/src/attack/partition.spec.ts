@@ -34,9 +34,9 @@ describe('partition detection through heartbeats', () => {
     const cluster = new Cluster(4);
     cluster.run(200);
     cluster.filter = (from, to) => !(from === 1 && to === 2);
-    cluster.run(1000);
+    cluster.run(800);
     expect(vectors(cluster, 0)).toEqual({ 1: '', 2: '', 3: '' });
-    cluster.run(400);
+    cluster.run(600);
     expect(vectors(cluster, 0)).toEqual({ 1: '', 2: '1', 3: '' });
     expect(vectors(cluster, 1)).toEqual({ 0: '', 2: '1', 3: '' });
     cluster.submit(1, envelopeOf('alice'));
@@ -89,10 +89,11 @@ describe("a member's diagnostics for a stalled request", () => {
     // The PREPAREs of members 1 and 3 are lost, so only two of four members are seen to accept the proposal.
     cluster.filter = (from, _, { kind }) => !(kind === 'prepare' && (from === 1 || from === 3)) && kind !== 'commit';
     const envelope = envelopeOf('alice');
-    const submittedAt = cluster.now;
+    // The timer starts when the relayed request returns in the leader's proposal.
+    const proposedAt = cluster.now + 2;
     cluster.submit(2, envelope);
     cluster.run(50);
-    expect(state().timer).toEqual({ timer: 'progress', startedAt: submittedAt, lengthMs: 500, envelope: envelope.id });
+    expect(state().timer).toEqual({ timer: 'progress', startedAt: proposedAt, lengthMs: 500, envelope: envelope.id });
     const progress = () => cluster.node(2).replica.progressOf(envelope.id);
     expect(progress()).toMatchObject({
       phase: 'prepare',
