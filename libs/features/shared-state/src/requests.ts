@@ -90,7 +90,7 @@ export interface Acquire {
 /** The terms of a new lease. */
 export interface LeaseTerms {
   readonly ttl_ms: number;
-  /** If true, the envelope's signer can renew the lease with keep-alives (Spec §14.12). Requires protocol 4. */
+  /** If true, the envelope's signer can renew the lease with keep-alives (Spec §14.12). */
   readonly unordered?: boolean;
 }
 
@@ -105,14 +105,14 @@ export interface Expire {
   readonly generation?: number;
 }
 
-/** A `grant` and an `acquire` in one request. Requires protocol 3. */
+/** A `grant` and an `acquire` in one request. */
 export interface Lock extends Omit<Acquire, 'op' | 'lease'>, LeaseTerms {
   readonly op: 'lock';
   /** A unique id that the caller chooses. It identifies the lease until the caller has learned the lease's id. */
   readonly call_id: string;
 }
 
-/** Ends the lease of a `lock` request, and makes that request fail if it is executed later. Requires protocol 3. */
+/** Ends the lease of a `lock` request, and makes that request fail if it is executed later. */
 export interface CancelLock extends Pick<Lock, 'name' | 'call_id'> {
   readonly op: 'cancel_lock';
 }
@@ -122,7 +122,7 @@ export interface SetNamespace {
   readonly prefix: string;
   /** Client ids. Null removes the namespace. */
   readonly writers: readonly string[] | null;
-  /** The restricted clients that may read besides the writers. Default: unchanged. Requires protocol 4. */
+  /** The restricted clients that may read besides the writers. Default: unchanged. */
   readonly readers?: readonly string[];
 }
 
@@ -145,7 +145,7 @@ export type StateOperation =
   | ({ readonly op: 'set_limits' } & Partial<Limits>)
   | SetNamespace
   | Expire
-  /** Begins a new vote generation of the member that signed it. Requires protocol 4. */
+  /** Begins a new vote generation of the member that signed it. */
   | { readonly op: 'begin_votes'; readonly run_id: string }
   /** A no-op that only occupies a position in the log. */
   | { readonly op: 'tick' }

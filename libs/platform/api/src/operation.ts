@@ -39,9 +39,8 @@ export interface Operation {
    */
   readonly servedBy: readonly Server[];
   readonly summary: string;
-  readonly since: Version;
-  /** Marks an operation that still works but should not be used. `use` names its replacement. */
-  readonly deprecated?: { readonly since: Version; readonly use: string };
+  /** The release that added the operation, if the previous release lacks it. */
+  readonly since?: Version;
   /** The minimum role that an HTTP caller needs if tokens are configured. */
   readonly role: Role | 'anybody';
   /**

@@ -33,10 +33,9 @@ describe('the table of API operations', () => {
   it.each(ALL_OPERATIONS)(
     'gives the operation $name a valid name, an endpoint, and a schema that accepts its example request',
     (operation) => {
-      const { name, http, verb, request, document, example, deprecated } = operation;
+      const { name, http, verb, request, document, example } = operation;
       expect(name).toMatch(/^[a-z][a-z_]{2,63}$/);
       expect(http ?? verb).toMatch(/\w/);
-      expect(Object.keys(OPERATIONS)).toContain(deprecated?.use ?? name);
       expect(example && (document ?? request)?.safeParse(example).error).toBeUndefined();
     },
   );
@@ -136,16 +135,13 @@ describe('an API operation definition', () => {
     },
     request: fields({ box: integer(1, 9), coats: integer(1, 3).default(1), colour: z.string() }),
     example: { box: 7, colour: 'red' },
-    deprecated: { since: '0.3.0', use: 'spray_box' },
   };
 
   it('generates both the OpenAPI entry and the row in the docs', () => {
     const { paths, components } = openApiDocument('member', [paint]);
     expect(paths['/api/v1/boxes/{box}']?.['post']).toMatchObject({
       operationId: 'paint_box',
-      deprecated: true,
-      description:
-        'Deprecated since 0.3.0: use spray_box. Requires the role operator if tokens are configured. NATS endpoint: box.paint. Since 0.2.0.',
+      description: 'Requires the role operator if tokens are configured. NATS endpoint: box.paint. Since 0.2.0.',
       parameters: [
         { name: 'box', in: 'path', required: true, example: 7 },
         { name: 'coats', in: 'query', required: false, schema: { type: 'integer', maximum: 3, default: 1 } },
@@ -158,7 +154,7 @@ describe('an API operation definition', () => {
       PaintBoxAnswer: { properties: { colour: { enum: ['red'] } }, additionalProperties: false },
     });
     expect(callTables([paint])).toContain(
-      '| `paint_box` | `POST /api/v1/boxes/{box}` | `box.paint` | operator | closed | 0.2.0 | Paints. Deprecated since 0.3.0: use `spray_box`. |',
+      '| `paint_box` | `POST /api/v1/boxes/{box}` | `box.paint` | operator | closed | Paints. Since 0.2.0. |',
     );
   });
 

@@ -50,9 +50,9 @@ export interface DeployApp {
   readonly readers?: AppClients;
   /** Default: 16 MiB. */
   readonly quota_bytes?: number;
-  /** Lets one operator pause the application alone. Requires protocol 5. Default: false. */
+  /** Lets one operator pause the application alone. Default: false. */
   readonly lone_pause?: boolean;
-  /** Requires protocol 5. Default: the application's present version, or 2 for a new application. */
+  /** Default: the application's present version, or 2 for a new application. */
   readonly sandbox?: SandboxVersion;
 }
 

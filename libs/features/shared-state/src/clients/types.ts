@@ -113,7 +113,7 @@ export interface AccessRules {
   readonly default_shares: 'off' | 'on' | 'after_first_client';
   /**
    * If true, a lease, lock or ticket of a caller without a key belongs to the party whose member signed for the caller.
-   * Absent until it is set, which requires protocol 5. A new swarm of parties starts with true.
+   * Absent until it is set. A new swarm of parties starts with true.
    */
   readonly owners_by_party?: boolean;
 }
@@ -126,7 +126,7 @@ export interface SetAccess {
   readonly owners_by_party?: boolean;
 }
 
-/** The operations on admitted clients and quotas. They require protocol 4. */
+/** The operations on admitted clients and quotas. */
 export type ClientOperation =
   | AdmitClient
   | ReplaceClientKey

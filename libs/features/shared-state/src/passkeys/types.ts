@@ -34,7 +34,7 @@ export interface SignedVote extends Omit<Vote, 'op'> {
   readonly revision: number;
 }
 
-/** A vote that contains its own signature, so that any caller may relay it. It requires protocol 4. */
+/** A vote that contains its own signature, so that any caller may relay it. */
 export interface PasskeyVote extends SignedVote {
   readonly op: 'passkey_vote';
   readonly assertion: PasskeyAssertion;

@@ -35,7 +35,7 @@ export interface UploadArguments {
   readonly data: string;
 }
 
-/** The operations on large arguments, which require protocol 3. */
+/** The operations on large arguments. */
 type ArgumentsOperation =
   UploadArguments | { readonly op: 'get_arguments'; readonly ticket: number; readonly part?: number };
 
@@ -74,7 +74,7 @@ export interface Finish {
   readonly cost?: number;
   readonly result?: string;
   readonly reason?: string;
-  /** Lets operators settle an `unsure` ticket before its `use_by`. Requires protocol 5. */
+  /** Lets operators settle an `unsure` ticket before its `use_by`. */
   readonly early?: boolean;
 }
 
@@ -97,11 +97,11 @@ export interface TicketFilter {
 /** Lists tickets, newest first. */
 export interface ListTickets extends TicketFilter {
   readonly op: 'list_tickets';
-  /** Lists only tickets on which this approver or key has voted. Requires protocol 5. */
+  /** Lists only tickets on which this approver or key has voted. */
   readonly voter?: string;
 }
 
-/** Finds the tickets of an action, and the started and unsure tickets of similar ones. Requires protocol 5. */
+/** Finds the tickets of an action, and the started and unsure tickets of similar ones. */
 export interface EqualTickets extends Tolerance {
   readonly op: 'equal_tickets';
   readonly kind: string;

@@ -15,7 +15,7 @@ export interface Approver {
   readonly id: string;
   /**
    * The 1 to 8 client ids that vote for this approver, who still has one vote. `id` then only identifies the approver,
-   * and need not be in the list. Default: `[id]`. Requires protocol 4.
+   * and need not be in the list. Default: `[id]`.
    */
   readonly keys?: readonly string[];
   /** A display name. */
@@ -42,7 +42,7 @@ export interface CostUnit {
   readonly decimals: number;
 }
 
-/** A policy's optional terms for costs. They require protocol 4, and are absent from a policy that does not set them. */
+/** A policy's optional terms for costs. They are absent from a policy that does not set them. */
 export interface CostTerms {
   /**
    * A JSON pointer (RFC 6901) to the amount in a ticket's arguments, such as `/cents`. Members use that amount as the
@@ -58,7 +58,7 @@ export interface CostTerms {
   readonly unit?: CostUnit;
 }
 
-/** A policy's optional terms for ticket keys. They require protocol 5, and are absent from a policy that does not set them. */
+/** A policy's optional terms for ticket keys. They are absent from a policy that does not set them. */
 interface KeyTerms {
   /**
    * How long the key of a `done` or `failed` ticket is remembered after its end, in milliseconds. With 0, the key is
@@ -228,7 +228,7 @@ export interface Ticket {
   readonly revision: number;
   /**
    * Present if only a part of the ticket is known: `id`, `state`, `kind`, and the `key`, `resource` and `digest` of the
-   * request if they match. The other fields are empty, 0 or null. Requires protocol 5.
+   * request if they match. The other fields are empty, 0 or null.
    *
    * - `shrunk`: members keep only a record. It also has `started_at`, and `requester` if that is an admitted client.
    * - `hidden`: the ticket is outside the scope of the restricted client that presented its key or action.

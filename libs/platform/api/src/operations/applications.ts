@@ -25,7 +25,7 @@ const invocation = {
 };
 const idempotencyKey = anyText
   .optional()
-  .describe('For 24 hours, a repeat with this key returns the first result. 1 to 512 bytes. Requires protocol 5.');
+  .describe('For 24 hours, a repeat with this key returns the first result. 1 to 512 bytes.');
 const result = named(
   'AppResult',
   atRevision({ output: z.unknown().describe('The JSON value that the function returned.') }),
@@ -49,7 +49,7 @@ const details = z.object({
   idempotency: z
     .object({ used_bytes: whole, quota_bytes: whole })
     .optional()
-    .describe('The size of the results that are stored for idempotency keys, if there are any. Since 0.5.0.'),
+    .describe('The size of the results that are stored for idempotency keys, if there are any.'),
   code: text,
   calls: texts,
   queries: texts,
@@ -69,7 +69,7 @@ const details = z.object({
     ),
 });
 
-const read = { ...ordered, since: '0.4.0', role: 'reader', restricted: 'filtered' } as const;
+const read = { ...ordered, role: 'reader', restricted: 'filtered' } as const;
 const READ_ERRORS = ['BEHIND', 'FUTURE_REVISION', ...ORDERED] as const;
 const CODE_ERRORS = ['UNKNOWN_APP', 'APP_ERROR', 'APP_LIMIT', 'HALTED'] as const;
 
@@ -78,7 +78,6 @@ export const APPLICATIONS = topic('Applications', ['member'], {
   call_app: {
     ...ordered,
     summary: "Runs one of an application's calls, with null as its `caller`. A call that fails changes nothing.",
-    since: '0.4.0',
     gatewaySigns: true,
     http: 'POST /api/v1/apps/call',
     verb: 'state.app-call',

@@ -29,8 +29,8 @@ const signedIn = z.object({
   expires_in_ms: whole,
 });
 
-const open = { since: '0.4.0', role: 'anybody' } as const;
-const inSession = { since: '0.4.0', role: 'reader', restricted: 'filtered', session: true } as const;
+const open = { role: 'anybody' } as const;
+const inSession = { role: 'reader', restricted: 'filtered', session: true } as const;
 const INVITATION_ERRORS = [
   'INVALID_INVITATION',
   'INVITATION_EXPIRED',

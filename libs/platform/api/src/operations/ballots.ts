@@ -117,7 +117,6 @@ const LOOKUP_ERRORS = ['NO_BALLOTS', 'UNKNOWN_BALLOT', 'BALLOT_UNREADABLE'] as c
 export const BALLOTS = topic('Ballots', ['member'], {
   list_ballots: {
     summary: 'Lists all ballots that the swarm stores, in the order in which they were opened.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/ballots',
     verb: 'ballots',
@@ -126,7 +125,6 @@ export const BALLOTS = topic('Ballots', ['member'], {
   },
   open_ballot: {
     summary: 'Opens a ballot: a question on which the listed voters vote.',
-    since: '0.1.0',
     role: 'proposer',
     gatewaySigns: true,
     http: 'POST /api/v1/ballots',
@@ -139,7 +137,6 @@ export const BALLOTS = topic('Ballots', ['member'], {
   },
   get_ballot: {
     summary: 'Returns one ballot, with the data needed to vote and, once tallied, the result.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/ballots/{ballot}',
     verb: 'ballots',
@@ -151,7 +148,6 @@ export const BALLOTS = topic('Ballots', ['member'], {
   },
   cast_vote: {
     summary: 'Casts a vote in a ballot. The voter signs the vote and, in a secret ballot, encrypts it.',
-    since: '0.1.0',
     role: 'proposer',
     http: 'POST /api/v1/ballots/{ballot}/votes',
     verb: 'ballot.cast',
@@ -163,7 +159,6 @@ export const BALLOTS = topic('Ballots', ['member'], {
   },
   get_ballot_record: {
     summary: 'Returns the record of a ballot, with which anyone can verify the result.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/ballots/{ballot}/record',
     verb: 'ballot.record',

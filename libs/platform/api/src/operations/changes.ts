@@ -30,7 +30,6 @@ const quorumAfter = z.object({
 /** The operators' pending changes. Approvals and withdrawals are signed, so they use `submit_state` (specification, 16.3). */
 export const CHANGES = topic('Operators', ['member'], {
   list_changes: {
-    since: '0.3.0',
     role: 'reader',
     summary:
       "Lists the operators, their threshold and the changes that lack approvals, from this member's local state.",
@@ -42,7 +41,6 @@ export const CHANGES = topic('Operators', ['member'], {
     errors: ['NOT_SUPPORTED'],
   },
   check_change: {
-    since: '0.6.0',
     role: 'reader',
     restricted: 'open',
     summary: 'Reports who could vote after a change of the member table, as this member sees it now. Changes nothing.',

@@ -58,13 +58,11 @@ const quotaReport = named(
     holder: text.describe(`A client as \`party/name\`, a party, or \`${POOL}\` for the keys that no party admitted.`),
     max: limits(SHARE_NAMES).describe("Only the swarm's own limit applies to a resource that is absent."),
     used: counts(SHARE_NAMES.filter((name) => name !== 'records')),
-    forecast: ticketForecast
-      .exactOptional()
-      .describe('Present from protocol 5 on, if the holder has `done` or `failed` tickets.'),
+    forecast: ticketForecast.exactOptional().describe('Present if the holder has `done` or `failed` tickets.'),
   }),
 );
 
-const read = { since: '0.4.0', role: 'reader', errors: ['NOT_SUPPORTED'] } as const;
+const read = { role: 'reader', errors: ['NOT_SUPPORTED'] } as const;
 const LOOKED_UP = `must be a list of at most ${CLIENT_BOUNDS.listed} client ids or names`;
 
 /** The admitted clients and their quotas. Changes are signed, so they use `submit_state` (specification, 17). */

@@ -50,7 +50,6 @@ const run = z.object({
 export const DEMO = topic('Demonstration', ['member'], {
   run_demo: {
     summary: 'Runs a simulated swarm in which some members are Byzantine, and returns what each member decided.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/demo/multi-agent',
     request: scenario,

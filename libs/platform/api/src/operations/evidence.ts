@@ -21,7 +21,6 @@ const next = text.nullable().describe('Pass this as `after` to get the next page
 export const EVIDENCE = topic('Evidence', ['member', 'validator'], {
   list_evidence: {
     summary: 'Lists the evidence of misbehaviour that this service stores, sorted by id.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/evidence',
     verb: 'evidence',
@@ -31,7 +30,6 @@ export const EVIDENCE = topic('Evidence', ['member', 'validator'], {
   },
   get_evidence: {
     summary: 'Returns one piece of evidence, including the encoded proof.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/evidence/{id}',
     verb: 'evidence',
@@ -64,7 +62,6 @@ export const FORWARDED = topic('Evidence', ['member'], {
   ask_validator: {
     summary:
       'Forwards a message, certificate, piece of evidence, ballot or partial signature to a validator for verification.',
-    since: '0.1.0',
     ...validationDefaults,
     http: 'POST /api/v1/validate/{kind}',
     request: fields({ kind: oneOf(VALIDATION_KINDS) }),
@@ -108,7 +105,6 @@ export const validatorStatus = z.object({
 export const VALIDATION = topic('Validation', ['validator'], {
   get_validator_status: {
     summary: "Returns the validator's statistics since it started.",
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/validate',
     verb: 'validator.status',
@@ -116,35 +112,30 @@ export const VALIDATION = topic('Validation', ['validator'], {
   },
   validate_message: {
     summary: 'Verifies a consensus message.',
-    since: '0.1.0',
     ...validationRoute('message'),
     raw: 'document',
     document: named('MessageQuestion', fields({ message: encoded })),
   },
   validate_certificate: {
     summary: 'Verifies a certificate.',
-    since: '0.1.0',
     ...validationRoute('certificate'),
     request: named('CertificateQuestion', certificate),
     errors: ['SWARM_KEY_UNKNOWN'],
   },
   validate_evidence: {
     summary: 'Verifies evidence of misbehaviour.',
-    since: '0.1.0',
     ...validationRoute('evidence'),
     raw: 'document',
     document: named('EvidenceQuestion', object.extend({ proof: encoded })),
   },
   validate_ballot: {
     summary: 'Verifies the record of a ballot, or a single ballot vote.',
-    since: '0.1.0',
     ...validationRoute('ballot'),
     request: named('BallotQuestion', ballot),
     errors: ['POOL_FULL'],
   },
   validate_partial_signature: {
     summary: 'Verifies a partial signature that a member made with its share of the swarm key.',
-    since: '0.1.0',
     ...validationRoute('threshold-share'),
     request: named('ThresholdShareQuestion', share),
     errors: ['SWARM_KEY_UNKNOWN'],

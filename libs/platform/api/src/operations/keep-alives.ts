@@ -29,8 +29,7 @@ const acknowledgement = named(
 // Like the unordered reads, both operations share older NATS endpoints, so the broker needs no new permissions.
 export const KEEP_ALIVES = topic('Shared state', ['member'], {
   keep_alive: {
-    summary: 'Renews leases with the acknowledgements of a quorum. Nothing is ordered or stored. Needs protocol 4.',
-    since: '0.4.0',
+    summary: 'Renews leases with the acknowledgements of a quorum. Nothing is ordered or stored.',
     role: 'proposer',
     restricted: 'open',
     http: 'POST /api/v1/state/renew/{counter}',
@@ -47,7 +46,6 @@ export const KEEP_ALIVES = topic('Shared state', ['member'], {
   },
   attest_renewals: {
     summary: "Returns this member's signed acknowledgement of keep-alives. Members call this on each other.",
-    since: '0.4.0',
     role: 'reader',
     http: 'POST /api/v1/state/attest/renewals/{table_hash}',
     verb: 'state.attest',

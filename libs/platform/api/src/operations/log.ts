@@ -34,7 +34,6 @@ const batchCertificates = ofMember.extend({
 export const WITNESSES = topic('Audit log', ['member'], {
   list_batch_certificates: {
     summary: 'Lists the certificates of decided batches, without the contents of the batches.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/decisions',
     verb: 'cluster.decisions',
@@ -45,7 +44,6 @@ export const WITNESSES = topic('Audit log', ['member'], {
   },
   list_log_heads: {
     summary: 'Lists the latest head (size and Merkle root) of each audit log that the members have recorded.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/log-heads',
     verb: 'cluster.log-heads',
@@ -54,7 +52,6 @@ export const WITNESSES = topic('Audit log', ['member'], {
   witness_log_head: {
     summary:
       'Submits the head (size and Merkle root) of an audit log, signed by its memory logger. The members record the head, so that a later rewrite of the log is detected.',
-    since: '0.1.0',
     role: 'anybody',
     http: 'POST /api/v1/cluster/log-heads',
     verb: 'cluster.witness',
@@ -145,7 +142,6 @@ const errors = ['UNKNOWN_ENTRY', 'LOG_DAMAGED'] as const;
 export const LOG = topic('Audit log', ['memory-logger'], {
   get_log_status: {
     summary: "Returns the audit log's size and Merkle root, and any problems with the log.",
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/log/status',
     verb: 'log.status',
@@ -154,7 +150,6 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   list_log_entries: {
     summary:
       'Lists audit log entries, by default the newest. With `kept`, lists the archive: the tickets, changes, evidence and reports of pruned files.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/log/entries',
     verb: 'log.entries',
@@ -165,7 +160,6 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   },
   search_log: {
     summary: 'Searches the audit log and its archive, and returns one page of entries without proofs, newest first.',
-    since: '0.6.0',
     role: 'reader',
     http: 'GET /api/v1/log/search',
     verb: 'log.entries',
@@ -196,7 +190,6 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   },
   export_log: {
     summary: 'Exports a page of audit log entries, by default the oldest, with the data needed to verify them.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/log/export',
     verb: 'log.export',
@@ -222,7 +215,6 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   },
   list_log_tickets: {
     summary: 'Searches the audit log and its archive for tickets, and returns one page with its proofs.',
-    since: '0.5.0',
     role: 'reader',
     http: 'GET /api/v1/log/tickets',
     request: fields({
@@ -236,10 +228,10 @@ export const LOG = topic('Audit log', ['memory-logger'], {
         .describe('The `next` of the previous page. The last page has `next` equal to `size`.'),
       size: integer(1).optional().describe("The size in the first page's head."),
       with_open: flag.describe(
-        'Also lists open tickets, and earlier ones that ended in the period. The first page states the time that the list covers; omit its `size`, so that the logger catches up first. Since 0.6.0.',
+        'Also lists open tickets, and earlier ones that ended in the period. The first page states the time that the list covers; omit its `size`, so that the logger catches up first.',
       ),
       with_names: flag.describe(
-        'The first page rejects an unknown name. Without `key`, `approver` and `agent`, it has the known names. Since 0.6.0.',
+        'The first page rejects an unknown name. Without `key`, `approver` and `agent`, it has the known names.',
       ),
     }),
     example: { kind: 'pay' },
@@ -258,7 +250,6 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   prove_log_entry: {
     summary:
       'Returns a proof that an entry is included in the audit log at a given size. The default is the size in the latest log head that the members recorded.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/log/prove',
     verb: 'log.prove',
@@ -269,7 +260,6 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   },
   prove_log_consistency: {
     summary: 'Returns a proof that the audit log at one size extends the log at a smaller size.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/log/consistency',
     verb: 'log.consistency',
@@ -280,7 +270,6 @@ export const LOG = topic('Audit log', ['memory-logger'], {
   },
   verify_log: {
     summary: 'Rereads the whole audit log and reports whether it is unchanged since it was written.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/log/verify',
     verb: 'log.verify',

@@ -67,7 +67,7 @@ const scored = decided.extend({
 });
 
 const wait = z.enum(['decision', 'epoch'], 'must be decision or epoch').default('decision');
-const force = flag.describe('Submits the change even if too few members could vote afterwards. Since 0.6.0.');
+const force = flag.describe('Submits the change even if too few members could vote afterwards.');
 
 /**
  * Returns the properties common to all operations that change the member table. These operations respond with 200 if
@@ -94,7 +94,6 @@ const approval = specified('12.4', { key: base64url, signature: base64url }).exa
 export const MEMBERS = topic('Members', ['member'], {
   add_member: {
     summary: 'Adds a node as a member. A node without a key is registered as an observer, which has no vote.',
-    since: '0.1.0',
     http: 'POST /api/v1/cluster/join',
     verb: 'cluster.join',
     ...change('Join', z.union([joining, observer]), z.union([joined, observing])),
@@ -102,28 +101,24 @@ export const MEMBERS = topic('Members', ['member'], {
   },
   remove_member: {
     summary: 'Removes a member from the swarm.',
-    since: '0.1.0',
     http: 'POST /api/v1/cluster/leave',
     verb: 'cluster.leave',
     ...change('Leave', ofNode.extend({ f }), changed),
   },
   rotate_member_key: {
     summary: "Replaces a member's key.",
-    since: '0.1.0',
     http: 'POST /api/v1/cluster/rotate',
     verb: 'cluster.rotate',
     ...change('Rotate', withKey, changed),
   },
   isolate_member: {
     summary: 'Isolates a member that evidence proves Byzantine, so that its signatures no longer count.',
-    since: '0.1.0',
     http: 'POST /api/v1/cluster/isolate',
     verb: 'cluster.isolate',
     ...change('Isolate', ofNode.extend({ proof: base64url }), changed),
   },
   release_member: {
     summary: 'Ends the isolation of a member, so that its votes count again.',
-    since: '0.1.0',
     http: 'POST /api/v1/cluster/release',
     verb: 'cluster.release',
     ...change('Release', ofNode, changed),
@@ -131,21 +126,18 @@ export const MEMBERS = topic('Members', ['member'], {
   upgrade_member: {
     summary:
       'Records that a member supports a newer protocol. The swarm switches to that protocol once all members support it.',
-    since: '0.1.0',
     http: 'POST /api/v1/cluster/upgrade',
     verb: 'cluster.upgrade',
     ...change('Upgrade', ofNode.extend({ protocol: z.int().min(2).max(PROTOCOL_MAX) }), changed),
   },
   update_reputation: {
     summary: "Submits a behaviour score for a member. The score makes up 30 % of the member's new reputation.",
-    since: '0.1.0',
     http: 'POST /api/v1/reputation/update',
     verb: 'reputation.update',
     ...change('Reputation', score, scored),
   },
   command_member: {
     summary: 'Sends this member a command that a guard or an operator has signed.',
-    since: '0.1.0',
     role: 'anybody',
     http: 'POST /api/v1/control',
     verb: 'control',

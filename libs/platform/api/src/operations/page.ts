@@ -56,7 +56,7 @@ const askedTicket = shownTicket.extend({
     .describe('The equal tickets that members have found, if any. Null if the search failed.'),
   rejections: earlierRejections
     .exactOptional()
-    .describe('Absent only if no other ticket of the action or key has a rejection. Since 0.6.0.'),
+    .describe('Absent only if no other ticket of the action or key has a rejection.'),
   rule: z.union([openEnum(RULES), whole]).describe("The approval rule for the ticket's cost."),
   awaited: z.array(
     z.object({
@@ -84,11 +84,11 @@ const order = z.union(
   'must be one of {"kill":NODE}, {"start":NODE}, {"attack":KIND}, {"calm":true}, {"propose":true}',
 );
 
-const read = { since: '0.1.0', role: 'reader' } as const;
+const read = { role: 'reader' } as const;
 /** Common properties of the operations that are forwarded to a member. The member validates the proposal id. */
 const forwarded = { ...read, request: fields({ proposal_id: text }), errors: [...NOT_KNOWN, 'NO_MEMBER'] } as const;
 
-const browsed = { since: '0.6.0', role: 'reader', errors: ['NOT_SUPPORTED', 'NO_MEMBER'] } as const;
+const browsed = { role: 'reader', errors: ['NOT_SUPPORTED', 'NO_MEMBER'] } as const;
 
 export const PAGE = topic('The live page', ['page'], {
   get_page: {
@@ -130,7 +130,6 @@ export const PAGE = topic('The live page', ['page'], {
   get_page_state: {
     summary:
       "Returns one result page each of keys, locks and leases from a member's local state, without ordering a request.",
-    since: '0.2.0',
     role: 'reader',
     http: 'GET /api/v1/page/state',
     request: fields({
@@ -189,7 +188,6 @@ export const PAGE = topic('The live page', ['page'], {
   get_page_tickets: {
     summary:
       'Returns one result page each of tickets that await votes and of unsure tickets, plus the budgets and halts.',
-    since: '0.2.0',
     role: 'reader',
     http: 'GET /api/v1/page/tickets',
     request: fields({ party, asked_before: before, unsure_before: before }),
@@ -205,7 +203,6 @@ export const PAGE = topic('The live page', ['page'], {
   },
   get_page_ticket: {
     summary: 'Returns one ticket in any state, with its approvers while it awaits votes.',
-    since: '0.3.0',
     role: 'reader',
     http: 'GET /api/v1/page/ticket',
     request: TICKETS.get_ticket.request.pick({ ticket: true }),
@@ -218,7 +215,6 @@ export const PAGE = topic('The live page', ['page'], {
   },
   get_page_arguments: {
     summary: "Returns one part of a ticket's arguments, as reported by a member.",
-    since: '0.3.0',
     role: 'reader',
     http: 'GET /api/v1/page/arguments',
     request: TICKETS.get_arguments.request,
@@ -227,7 +223,6 @@ export const PAGE = topic('The live page', ['page'], {
   },
   get_page_changes: {
     summary: 'Returns the operators, their threshold, and one result page of the pending changes.',
-    since: '0.3.0',
     role: 'reader',
     http: 'GET /api/v1/page/changes',
     request: CHANGES.list_changes.request,
@@ -236,7 +231,6 @@ export const PAGE = topic('The live page', ['page'], {
   },
   search_page_log: {
     summary: 'Forwards `search_log` to a memory logger.',
-    since: '0.6.0',
     role: 'reader',
     http: 'GET /api/v1/page/log',
     request: LOG.search_log.request.extend({ logger }),
@@ -245,7 +239,6 @@ export const PAGE = topic('The live page', ['page'], {
   },
   get_page_log_proof: {
     summary: "Returns the proof of an audit log entry, for the members' head of that log if it covers the entry.",
-    since: '0.6.0',
     role: 'reader',
     http: 'GET /api/v1/page/log/proof',
     request: fields({ index: integer(0), logger }),
@@ -258,7 +251,6 @@ export const PAGE = topic('The live page', ['page'], {
   },
   get_page_evidence: {
     summary: 'Returns one piece of evidence, as stored by a member.',
-    since: '0.6.0',
     role: 'reader',
     http: 'GET /api/v1/page/evidence/{id}',
     request: EVIDENCE.get_evidence.request,
@@ -267,7 +259,6 @@ export const PAGE = topic('The live page', ['page'], {
   },
   submit_page_vote: {
     summary: 'Submits ticket votes that were signed in the browser. Works like `submit_state`.',
-    since: '0.2.0',
     role: 'proposer',
     http: 'POST /api/v1/page/vote',
     request: STATE.submit_state.request,

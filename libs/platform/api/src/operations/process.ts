@@ -12,14 +12,12 @@ export const PROCESS = topic('This process', SERVICES, {
   get_liveness: {
     summary:
       'Reports that the process is alive, regardless of other services. Restart the process if it does not respond.',
-    since: '0.1.0',
     ...open,
     http: 'GET /livez',
     answer: named('Liveness', z.object({ alive: z.literal(true) })),
   },
   get_readiness: {
     summary: 'Reports whether the process is ready to do its work. Returns 503 with the reasons if it is not.',
-    since: '0.1.0',
     ...open,
     http: 'GET /readyz',
     answer: named('Readiness', z.object({ ready: yesNo, reasons: texts })),
@@ -27,7 +25,6 @@ export const PROCESS = topic('This process', SERVICES, {
   },
   get_metrics: {
     summary: 'Returns metrics in the Prometheus text format.',
-    since: '0.1.0',
     ...open,
     restricted: 'filtered',
     http: 'GET /metrics',
@@ -35,14 +32,12 @@ export const PROCESS = topic('This process', SERVICES, {
   },
   get_docs: {
     summary: "Returns this service's API reference as an HTML page.",
-    since: '0.1.0',
     ...open,
     http: 'GET /api/docs',
     answer: 'text/html',
   },
   get_openapi: {
     summary: "Returns this service's API as an OpenAPI 3.1 document.",
-    since: '0.1.0',
     ...open,
     http: 'GET /api/docs/openapi.json',
     answer: named('OpenApi', z.looseObject({ openapi: text })),
@@ -52,7 +47,6 @@ export const PROCESS = topic('This process', SERVICES, {
 export const GUARD = topic('This process', ['validator', 'security-monitor', 'memory-logger', 'orchestrator'], {
   get_guard_health: {
     summary: 'Returns the health of the guard. The status is 503, with the same fields, unless the guard is `healthy`.',
-    since: '0.1.0',
     ...open,
     http: 'GET /health',
     answer: named(

@@ -265,7 +265,6 @@ const batches = z.object({
 export const PROPOSALS = topic('Proposals', ['member'], {
   propose: {
     summary: 'Proposes a value for the swarm to decide. The member signs the request on behalf of the caller.',
-    since: '0.1.0',
     role: 'proposer',
     gatewaySigns: true,
     http: 'POST /api/v1/propose',
@@ -282,7 +281,6 @@ export const PROPOSALS = topic('Proposals', ['member'], {
   propose_many: {
     summary:
       'Proposes up to 100 values in one call. Each value is decided separately. A 4xx status means that no value was accepted.',
-    since: '0.2.0',
     role: 'proposer',
     gatewaySigns: true,
     http: 'POST /api/v1/propose-many',
@@ -297,7 +295,6 @@ export const PROPOSALS = topic('Proposals', ['member'], {
   submit_envelope: {
     summary:
       'Submits an envelope that the client has signed. Submitting the same envelope again has no further effect.',
-    since: '0.1.0',
     role: 'proposer',
     http: 'POST /api/v1/submit',
     query: ['wait', 'certificate'],
@@ -310,7 +307,7 @@ export const PROPOSALS = topic('Proposals', ['member'], {
         envelope: bytes().describe('Base64url (specification, 9.2).'),
         wait,
         certificate: flag.describe(
-          "If true, the response contains one certificate for all of the envelope's requests. Since 0.2.0: an older member rejects this field with `INVALID_FIELD`, or ignores it over NATS.",
+          "If true, the response contains one certificate for all of the envelope's requests.",
         ),
       }),
     ),
@@ -321,7 +318,6 @@ export const PROPOSALS = topic('Proposals', ['member'], {
   },
   get_proposal: {
     summary: 'Returns the status of a proposal and, if it is decided, its certificate.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/consensus/{proposal_id}',
     verb: 'consensus',
@@ -332,7 +328,6 @@ export const PROPOSALS = topic('Proposals', ['member'], {
   },
   explain_proposal: {
     summary: 'Explains why a proposal is not decided, and suggests remedies.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/why',
     verb: 'why',
@@ -343,14 +338,13 @@ export const PROPOSALS = topic('Proposals', ['member'], {
   },
   get_history: {
     summary: 'Returns the latest decisions, newest first, and statistics over all decisions.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/history',
     verb: 'history',
     request: fields({
       limit: historyPage.limit.default(10),
       cursor: historyPage.cursor.optional().describe('The `next_cursor` of an earlier response.'),
-      scope: historyPage.scope.default('requests').describe('Specification, 13.2. Since 0.2.0.'),
+      scope: historyPage.scope.default('requests').describe('Specification, 13.2.'),
       oldest: historyPage.oldest
         .optional()
         .describe('With `cursor`: the history ends at this sequence, and f + 1 members sign the page. Since 0.7.0.'),
@@ -361,7 +355,6 @@ export const PROPOSALS = topic('Proposals', ['member'], {
   },
   follow_decisions: {
     summary: 'Returns the executed batches after a cursor, in log order.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/decisions',
     verb: 'decisions',

@@ -20,7 +20,6 @@ const monitorStatus = z.object({
 export const THREATS = topic('Threats', ['security-monitor'], {
   list_threats: {
     summary: 'Lists the active threats, separated into proven and suspected.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/threats',
     verb: 'threats.list',
@@ -28,7 +27,6 @@ export const THREATS = topic('Threats', ['security-monitor'], {
   },
   get_monitor_status: {
     summary: "Returns the security monitor's status, with each member's anomaly score and the reasons for it.",
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/threats/status',
     verb: 'threats.status',
@@ -106,7 +104,6 @@ export const SECURITY_STATUS = topic('Protection', ['orchestrator', 'member'], {
   get_security_status: {
     summary:
       'Returns the security status of the swarm. A field is null if the service that provides it does not respond. A member forwards the call.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/protection',
     verb: 'protection.status',
@@ -118,7 +115,6 @@ export const SECURITY_STATUS = topic('Protection', ['orchestrator', 'member'], {
 export const PROTECTION = topic('Protection', ['orchestrator'], {
   list_security_events: {
     summary: 'Lists the threats and countermeasures of the last 24 hours, newest first.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/protection/events',
     verb: 'protection.events',
@@ -127,7 +123,6 @@ export const PROTECTION = topic('Protection', ['orchestrator'], {
   override_protection: {
     summary:
       'Executes an override: an orchestrator action that an operator has signed, or that enough operators have approved.',
-    since: '0.1.0',
     role: 'reader',
     http: 'POST /api/v1/override',
     verb: 'protection.override',

@@ -6,7 +6,6 @@ import { fields, integer } from '../request-fields';
 export const SNAPSHOTS = topic('The swarm', ['member'], {
   get_snapshot: {
     summary: 'Describes the newest snapshot that this member can supply, and keeps it for a minute. Needs no quorum.',
-    since: '0.3.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/snapshot',
     answer: named(
@@ -27,7 +26,6 @@ export const SNAPSHOTS = topic('The swarm', ['member'], {
   },
   list_snapshot_records: {
     summary: 'Returns about 512 KiB of the records of a snapshot that `get_snapshot` has described.',
-    since: '0.3.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/snapshot/records',
     request: fields({

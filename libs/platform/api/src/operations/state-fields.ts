@@ -9,14 +9,14 @@ const WAIT_MS_MAX = 25_000;
 export const ORDERED = ['NOT_SUPPORTED', 'ENVELOPE_FULL', 'NOT_EXECUTED', ...NOT_ORDERED] as const;
 
 /** Common properties of the operations that a member signs and orders on behalf of a caller that has no signing key. */
-export const ordered = { since: '0.2.0', role: 'proposer', inFlightMax: WAITING_MAX, waits: true } as const;
-export const read = { since: '0.2.0', role: 'reader' } as const;
+export const ordered = { role: 'proposer', inFlightMax: WAITING_MAX, waits: true } as const;
+export const read = { role: 'reader' } as const;
 
 export const reader = anyText
   .regex(/^[\w-]{43}$/, 'must be a client id')
   .exactOptional()
   .describe(
-    'Filters the response for this client, which is also the `caller` of queries. A restricted client must name itself to get signatures. Requires protocol 4. Since 0.4.0.',
+    'Filters the response for this client, which is also the `caller` of queries. A restricted client must name itself to get signatures.',
   );
 
 export const waitMs = (what: string) => integer(0, WAIT_MS_MAX).default(0).describe(what);

@@ -63,7 +63,6 @@ const limits = named(
 );
 
 const signed = {
-  since: '0.2.0',
   inFlightMax: WAITING_MAX,
   request: fields({
     envelope: bytes().describe(
@@ -212,7 +211,7 @@ export const STATE = topic('Shared state', ['member'], {
       lease: lease
         .optional()
         .describe(
-          'Waits until this lease holds the lock or has ended, and returns `holders` instead of changes. Requires `of=locks` and the name of the lock as `prefix`. Since 0.3.0.',
+          'Waits until this lease holds the lock or has ended, and returns `holders` instead of changes. Requires `of=locks` and the name of the lock as `prefix`.',
         ),
     }),
     example: { prefix: 'config/', after: 0 },
@@ -281,13 +280,11 @@ export const STATE = topic('Shared state', ['member'], {
     request: fields({
       name: key,
       lease: leaseOfLock,
-      ttl_ms: ttl
-        .optional()
-        .describe('With `call_id`: the time to live of the new lease, in milliseconds. Since 0.3.0.'),
+      ttl_ms: ttl.optional().describe('With `call_id`: the time to live of the new lease, in milliseconds.'),
       call_id: anyText
         .optional()
         .describe(
-          'Instead of `lease`: a random id of 16 to 64 characters, such as a UUID. The call then creates the lease, and a repeated call renews that lease. Requires protocol 3. Since 0.3.0.',
+          'Instead of `lease`: a random id of 16 to 64 characters, such as a UUID. The call then creates the lease, and a repeated call renews that lease.',
         ),
       permits: integer(1, BOUNDS.permits).default(1).describe('The maximum number of concurrent holders.'),
       value: anyText
@@ -300,7 +297,7 @@ export const STATE = topic('Shared state', ['member'], {
       wait_ms: waitMs(
         'How long to wait for the lock before responding, in milliseconds. The lease stays in the queue afterwards.',
       ),
-      timeout_ms: timeout.describe('How long the request may wait to be ordered, in milliseconds. Since 0.3.0.'),
+      timeout_ms: timeout.describe('How long the request may wait to be ordered, in milliseconds.'),
     }),
     example: { name: 'deploy', lease: 999_999 },
     answer: atRevision({
@@ -334,7 +331,7 @@ export const STATE = topic('Shared state', ['member'], {
       call_id: anyText
         .optional()
         .describe(
-          'Instead of `lease`: ends the lease of the `acquire_lock` call with this id, and rejects later copies of that call. Requires protocol 3. Since 0.3.0.',
+          'Instead of `lease`: ends the lease of the `acquire_lock` call with this id, and rejects later copies of that call.',
         ),
       timeout_ms: timeout,
     }),
@@ -467,7 +464,6 @@ export const STATE = topic('Shared state', ['member'], {
     ...read,
     summary:
       "Returns this member's signatures on the results of several envelopes, once it has executed some of them. Members call this on each other.",
-    since: '0.6.0',
     http: 'POST /api/v1/state/attest/results',
     verb: 'state.attest',
     selectedBy: 'envelopes',

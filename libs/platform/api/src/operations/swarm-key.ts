@@ -10,7 +10,6 @@ const what = z.enum(['decision', 'checkpoint'], 'must be decision or checkpoint'
 export const SWARM_KEY = topic("The swarm's key", ['member'], {
   get_swarm_key: {
     summary: 'Returns the public swarm key of the current epoch, with its certificate.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/key',
     verb: 'cluster.key',
@@ -19,7 +18,6 @@ export const SWARM_KEY = topic("The swarm's key", ['member'], {
   },
   get_public_shares: {
     summary: "Returns the public key shares that verify each member's partial signatures.",
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/shares',
     verb: 'cluster.shares',
@@ -28,7 +26,6 @@ export const SWARM_KEY = topic("The swarm's key", ['member'], {
   },
   get_checkpoint: {
     summary: 'Returns the latest stable checkpoint, with a single signature made with the swarm key.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/checkpoint',
     verb: 'cluster.checkpoint',
@@ -37,7 +34,6 @@ export const SWARM_KEY = topic("The swarm's key", ['member'], {
   },
   get_compact_certificate: {
     summary: 'Returns a compact certificate of a decision, with a single signature made with the swarm key.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/consensus/{proposal_id}/certificate',
     verb: 'certificate',
@@ -48,7 +44,6 @@ export const SWARM_KEY = topic("The swarm's key", ['member'], {
   },
   get_partial_signature: {
     summary: "Returns this member's partial signature on the decision or checkpoint at a sequence.",
-    since: '0.1.0',
     role: 'reader',
     verb: 'cluster.sign',
     request: fields({ epoch: integer(0), sequence: integer(1), what }),

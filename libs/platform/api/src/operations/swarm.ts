@@ -212,7 +212,6 @@ export const SWARM = topic('The swarm', ['member'], {
   get_health: {
     summary:
       'Returns the health of this member. While the member is partitioned or halted, the HTTP status is 503, with the same fields.',
-    since: '0.1.0',
     role: 'anybody',
     http: 'GET /api/v1/health',
     verb: 'health',
@@ -222,7 +221,6 @@ export const SWARM = topic('The swarm', ['member'], {
   },
   get_cluster_status: {
     summary: 'Returns the status of the swarm and of each member, as seen by this member.',
-    since: '0.1.0',
     role: 'reader',
     restricted: 'open',
     http: 'GET /api/v1/cluster/status',
@@ -231,7 +229,6 @@ export const SWARM = topic('The swarm', ['member'], {
   },
   get_certified_state: {
     summary: 'Returns the latest checkpoint that a quorum certified, with the signatures.',
-    since: '0.1.0',
     role: 'reader',
     http: 'GET /api/v1/cluster/certified',
     answer: named('CertifiedState', z.object({ epoch: whole, checkpoint })),
@@ -240,7 +237,6 @@ export const SWARM = topic('The swarm', ['member'], {
   relay_vote: {
     summary:
       "Relays a member's signed consensus message (PREPARE or COMMIT) to the other members. This is not a vote on a ticket (use `submit_state`) or in a ballot (use `cast_vote`).",
-    since: '0.1.0',
     role: 'anybody',
     http: 'POST /api/v1/vote',
     verb: 'vote',
@@ -255,7 +251,6 @@ export const SWARM = topic('The swarm', ['member'], {
 export const EPOCHS = topic('The swarm', ['member', 'validator'], {
   list_epochs: {
     summary: 'Returns the epoch chain after a given epoch: each later member table, with its proof.',
-    since: '0.1.0',
     role: 'reader',
     restricted: 'open',
     http: 'GET /api/v1/cluster/epochs',
@@ -273,7 +268,6 @@ export const EPOCHS = topic('The swarm', ['member', 'validator'], {
 export const EPOCH_CONFIRMATION = topic('The swarm', ['member'], {
   confirm_epoch: {
     summary: "Returns the signatures of a quorum on the current epoch and the caller's nonce. No request is ordered.",
-    since: '0.3.0',
     role: 'reader',
     restricted: 'open',
     http: 'GET /api/v1/cluster/epochs/confirm/{nonce}',

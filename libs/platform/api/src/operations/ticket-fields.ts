@@ -10,7 +10,7 @@ const COST_RANGE = `must be an integer from 0 to ${TICKET_BOUNDS.cost}`;
 /** The schema of a cost in a request. */
 export const costField = z.number(COST_RULE).int(COST_RULE).min(0, COST_RANGE).max(TICKET_BOUNDS.cost, COST_RANGE);
 
-const voteTime = time('When the vote was cast, from protocol 6 on. Since 0.6.0.').exactOptional();
+const voteTime = time('When the vote was cast, from protocol 6 on.').exactOptional();
 const voteKey = text
   .exactOptional()
   .describe('The client that signed the vote, present only if it differs from `voter`.');
@@ -23,7 +23,7 @@ export const ticket = named(
     partial: openEnum(['shrunk', 'hidden'])
       .exactOptional()
       .describe(
-        'Present if the ticket has shrunk to a record, or is hidden from a restricted caller. Only `id`, `state`, `kind` and the matching fields of the request are then known (specification, 15.12). Since 0.5.0.',
+        'Present if the ticket has shrunk to a record, or is hidden from a restricted caller. Only `id`, `state`, `kind` and the matching fields of the request are then known (specification, 15.12).',
       ),
     state: openEnum(TICKET_STATES),
     kind: text,
@@ -32,7 +32,7 @@ export const ticket = named(
     requester: text.describe("The requester's client id. Empty if the requester has no signing key."),
     party: text
       .exactOptional()
-      .describe('The party that owns the ticket of a requester without a key, under `owners_by_party`. Since 0.5.0.'),
+      .describe('The party that owns the ticket of a requester without a key, under `owners_by_party`.'),
     digest: digest.describe('The digest of the action: its kind, resource and arguments (specification, 15.2).'),
     arguments: text
       .nullable()
@@ -71,17 +71,14 @@ export const ticket = named(
     fence: since('The fencing token: the revision at which the ticket was started.'),
     started_at: since('When the ticket was started, in log time.'),
     use_by: since("The log time until which a resource accepts the ticket's receipt."),
-    settled_early: z
-      .literal(true)
-      .exactOptional()
-      .describe('Present if operators settled the ticket before `use_by`. Since 0.5.0.'),
+    settled_early: z.literal(true).exactOptional().describe('Present if operators settled the ticket before `use_by`.'),
     settle_by: since('The log time at which the ticket becomes `unsure` if it has no outcome.'),
     cost: whole.nullable().describe('The actual cost of the action.'),
     result: digest.nullable(),
     ended_by: text
       .nullable()
       .describe('The client that ended the ticket. Null if votes, the budget or a timeout ended it.'),
-    ended_at: time('When the ticket ended, from protocol 6 on. Since 0.6.0.').exactOptional(),
+    ended_at: time('When the ticket ended, from protocol 6 on.').exactOptional(),
     reason: text,
   }),
 );

@@ -37,7 +37,7 @@ export const TICKETS = topic('Tickets', ['member'], {
         .unknown()
         .optional()
         .describe(
-          `The arguments of the action: at most ${TICKET_BOUNDS.largeArgumentBytes} bytes as canonical JSON (${TICKET_BOUNDS.argumentBytes} before protocol 3), with numbers below 2^53.`,
+          `The arguments of the action: at most ${TICKET_BOUNDS.largeArgumentBytes} bytes as canonical JSON, with numbers below 2^53.`,
         ),
       digest: hexDigest
         .optional()
@@ -84,7 +84,6 @@ export const TICKETS = topic('Tickets', ['member'], {
   },
   upload_arguments: {
     ...ordered,
-    since: '0.3.0',
     summary:
       'Uploads one part of the arguments for a later `ask_ticket`. Needed only if that request would exceed the size of a NATS message.',
     gatewaySigns: true,
@@ -135,7 +134,6 @@ export const TICKETS = topic('Tickets', ['member'], {
   },
   get_arguments: {
     ...read,
-    since: '0.3.0',
     summary:
       "Returns one part of a ticket's arguments from this member's local state. The joined parts are canonical JSON.",
     restricted: 'filtered',
@@ -163,9 +161,7 @@ export const TICKETS = topic('Tickets', ['member'], {
       kind,
       key,
       resource: anyText.optional(),
-      digest: hexDigest
-        .optional()
-        .describe('A partial ticket repeats `digest` and `resource` if they are its own. Requires protocol 5.'),
+      digest: hexDigest.optional().describe('A partial ticket repeats `digest` and `resource` if they are its own.'),
     }),
     example: { kind: 'pay', key: 'invoice-17' },
     answer: atRevision({ ticket: ticket.nullable() }),
@@ -173,9 +169,8 @@ export const TICKETS = topic('Tickets', ['member'], {
   },
   equal_tickets: {
     ...read,
-    since: '0.5.0',
     summary:
-      "Finds the tickets of an action, and the started and unsure tickets of similar actions, in this member's local state. Requires protocol 5.",
+      "Finds the tickets of an action, and the started and unsure tickets of similar actions, in this member's local state.",
     restricted: 'filtered',
     http: 'POST /api/v1/tickets/equal',
     verb: 'tickets.equal',
@@ -205,7 +200,7 @@ export const TICKETS = topic('Tickets', ['member'], {
       rejections: earlierRejections
         .exactOptional()
         .describe(
-          'On the last page of a request with `ticket`. Absent before protocol 6, and while members index older tickets after the upgrade. Since 0.6.0.',
+          'On the last page of a request with `ticket`. Absent while members index older tickets after a migration.',
         ),
     }),
     errors: ['NO_POLICY', 'UNKNOWN_TICKET', 'NOT_SUPPORTED'],

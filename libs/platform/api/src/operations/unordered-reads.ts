@@ -31,7 +31,6 @@ const statement = named(
 export const UNORDERED_READS = topic('Shared state', ['member'], {
   read_state: {
     summary: 'Returns linearizable results of reads, signed by a quorum. Nothing is ordered or stored.',
-    since: '0.3.0',
     role: 'reader',
     restricted: 'filtered',
     http: 'POST /api/v1/state/read/{nonce}',
@@ -48,7 +47,6 @@ export const UNORDERED_READS = topic('Shared state', ['member'], {
   },
   attest_reads: {
     summary: "Returns this member's signed digests of the results of reads. Members call this on each other.",
-    since: '0.3.0',
     role: 'reader',
     http: 'POST /api/v1/state/attest/{epoch}',
     verb: 'state.attest',

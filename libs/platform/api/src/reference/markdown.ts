@@ -80,14 +80,13 @@ export function fieldsOf(operation: NamedOperation): string {
 export function callTables(operations = ALL_OPERATIONS): string {
   const tables = new Map<string, string[][]>();
   for (const operation of operations) {
-    const { name, topic, servedBy, http, verb, role, since, summary, deprecated } = operation;
+    const { name, topic, servedBy, http, verb, role, since, summary } = operation;
     if (isInternal(operation)) continue;
     const title = `### ${topic} (${servedBy.length === SERVICES.length ? 'every service' : servedBy.join(', ')})`;
-    const note = deprecated ? ` Deprecated since ${deprecated.since}: use ${code(deprecated.use)}.` : '';
     const access = [http === undefined ? '' : role, restrictedAccess(operation)];
-    const row = [code(name), code(http), code(verb), ...access, since, `${summary}${note}`];
+    const row = [code(name), code(http), code(verb), ...access, since ? `${summary} Since ${since}.` : summary];
     tables.set(title, [...(tables.get(title) ?? []), row]);
   }
-  const head = ['name', 'HTTP', 'NATS endpoint', 'role', 'restricted', 'since', 'description'];
+  const head = ['name', 'HTTP', 'NATS endpoint', 'role', 'restricted', 'description'];
   return [...tables].map(([title, rows]) => `${title}\n\n${table(head, rows)}`).join('\n\n');
 }

@@ -11,7 +11,6 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 /** An operation in the OpenAPI document. */
 export interface DescribedOperation {
   readonly operationId: string;
-  readonly deprecated?: true;
   readonly tags: readonly string[];
   readonly summary: string;
   readonly description?: string;
@@ -178,21 +177,19 @@ function responsesOf(operation: NamedOperation): DescribedOperation['responses']
 }
 
 function describe(operation: NamedOperation): DescribedOperation {
-  const { name, topic, summary, role, verb, since, deprecated, example } = operation;
+  const { name, topic, summary, role, verb, since, example } = operation;
   const [parameters, body] = [parametersOf(operation), bodyOf(operation)];
   const inBody = Object.entries(example ?? {}).filter(([field]) => !parameters.some((each) => each.name === field));
   const sentences = [
-    deprecated && `Deprecated since ${deprecated.since}: use ${deprecated.use}.`,
     role !== 'anybody' && `Requires the role ${role} if tokens are configured.`,
     verb && `NATS endpoint: ${verb}.`,
-    `Since ${since}.`,
+    since && `Since ${since}.`,
   ];
   return {
     operationId: name,
     tags: [topic],
     summary,
     description: sentences.filter(Boolean).join(' '),
-    ...(deprecated && { deprecated: true }),
     ...(role === 'anybody' && { security: [] }),
     ...(parameters.length > 0 && { parameters }),
     ...(body && { requestBody: { required: true, content: json(body, example && Object.fromEntries(inBody)) } }),

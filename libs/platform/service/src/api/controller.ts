@@ -52,16 +52,12 @@ function routeMethod(http: string, operation: NamedOperation): Method {
   };
 }
 
-/**
- * The releases whose NATS endpoints are required for readiness. Broker configurations list each permitted endpoint, so
- * a configuration written by one of these releases rejects endpoints that were added later. Later endpoints are
- * therefore optional.
- */
-const RELEASES_WITH_REQUIRED_ENDPOINTS: readonly string[] = ['0.1.0', '0.2.0'];
+/** The endpoints of the previous release that an older release's stored broker configuration may deny. */
+const LATE_ENDPOINTS = /^(tickets\.(upload|arguments|equal)|state\.(app|changes|client|quotas))/;
 
-/** Returns whether a process can be ready without the NATS endpoint that these operations share. */
-const isOptionalEndpoint = (sharing: readonly Pick<NamedOperation, 'since'>[]): boolean =>
-  !sharing.some(({ since }) => RELEASES_WITH_REQUIRED_ENDPOINTS.includes(since));
+/** Returns whether a process can be ready without an endpoint. A broker's configuration lists each permitted one. */
+const isOptionalEndpoint = (endpoint: string, sharing: readonly Pick<NamedOperation, 'since'>[]): boolean =>
+  LATE_ENDPOINTS.test(endpoint) || sharing.every(({ since }) => since !== undefined);
 
 function endpointMethod(endpoint: string, first: NamedOperation, sharing: readonly NamedOperation[]): Method {
   const read = natsReader(first, ...sharing.slice(1));
@@ -70,7 +66,7 @@ function endpointMethod(endpoint: string, first: NamedOperation, sharing: readon
     raw: first.raw !== undefined,
     isWrite: sharing.some(({ http, role }) => http?.startsWith('POST') === true && role !== 'reader'),
     inFlightMax: first.inFlightMax,
-    optional: isOptionalEndpoint(sharing),
+    optional: isOptionalEndpoint(endpoint, sharing),
   };
   return {
     decorators: [MessagePattern(endpoint, NATS_SERVICE, extras)],
