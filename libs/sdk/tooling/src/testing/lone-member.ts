@@ -178,6 +178,7 @@ export class LoneMember {
       return question['nonce'] === undefined
         ? this.chain(Number(question['after']))
         : this.confirm(String(question['nonce']));
+    if (endpoint === 'state.watch' && 'lease' in question) return this.lockTurn(question, signal);
     if (endpoint === 'state.watch') return this.watch(question as unknown as WatchQuestion, signal);
     if (endpoint === 'state.locks') return this.locks(String(question['prefix']));
     if (endpoint === 'state.leases') return this.leases(Number(question['after']));
@@ -217,6 +218,13 @@ export class LoneMember {
         return { ...found, ...this.attested({ of, prefix, after, through: found.revision }, found) };
       await pause(LOOK_MS, undefined, { signal });
     }
+  }
+
+  /** Waits until a lease has left the queue of a lock. */
+  private async lockTurn({ prefix, lease, after }: Fields, signal: AbortSignal | undefined): Promise<Fields> {
+    while (this.state.fenceOf(String(prefix), Number(lease)) === 0) await pause(LOOK_MS, undefined, { signal });
+    const holders = Array.from(this.state.fences(String(prefix)), ([id, fence]) => ({ lease: id, fence }));
+    return { revision: after, changes: [], holders, queued: false };
   }
 
   /** Signs a client's nonce to confirm the current epoch. */

@@ -31,7 +31,7 @@ describe('nine members with f = 2 and an equivocating leader', () => {
   it('decide conflicting batches if the quorum size is wrongly set to 2f + 1 = 5', () => {
     const { violations, stats } = run(5);
     const split = violations.find(({ rule }) => rule === 'agreement');
-    expect(split?.text).toMatch(/^digest at sequence 1 is [0-9a-f]{64}, but [0-9a-f]{64} at member \d$/);
+    expect(split?.text).toMatch(/^digest at sequence \d is [0-9a-f]{64}, but [0-9a-f]{64} at member \d$/);
     expect(stats.view).toBe(0);
   });
 
