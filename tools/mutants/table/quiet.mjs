@@ -29,10 +29,10 @@ export const QUIET = [
     ],
   },
   {
-    name: 'quiet-interval-in-protocol-2',
+    name: 'quiet-interval-before-migration',
     section: '10.1',
-    rule: 'A member announces no quiet interval before protocol 3.',
-    patches: [patch('member/quiet-mode', "isServed(context.committee.table) &&", '')],
-    killers: [test(SWARM, 'is not used in the older protocol version 2')],
+    rule: 'A member announces no quiet interval before a migration.',
+    patches: [patch('member/quiet-mode', 'isServed(context.committee.table) &&', '')],
+    killers: [test(SWARM, 'is not used before a migration')],
   },
 ];

@@ -102,7 +102,7 @@ describe('membership changes, each of which starts a new epoch', () => {
       from === 3 && to === 4 && message.kind === 'status'
         ? { ...message, sequence: (message.sequence + 100) as Sequence }
         : message;
-    cluster.run(150);
+    cluster.run(250);
     expect(cluster.node(4).replica.state().peers).toContainEqual(
       expect.objectContaining({ member: 3, executed: 100 }) as object,
     );

@@ -11,7 +11,7 @@ class IdleSwarm extends Cluster {
   passes: Filter = () => true;
   readonly statuses = new Set<Status>();
 
-  constructor(engine: EngineName = 'pbft', config: Partial<ReplicaConfig> = {}, protocol = 3) {
+  constructor(engine: EngineName = 'pbft', config: Partial<ReplicaConfig> = {}, protocol = 6) {
     const committee = testCommittee(4, { engine, protocol });
     super(4, { committee, observers: 1, config: { quietAfterMs: QUIET_AFTER_MS, ...config } });
     this.filter = (from, to, message) => {
@@ -103,19 +103,12 @@ describe.each(['pbft', 'hotstuff'] as const)(
 
 describe('the slow-heartbeat mode for idle clusters', () => {
   it.each([
-    ['in the older protocol version 1', {}, 1, 40],
-    ['in the older protocol version 2', {}, 2, 40],
-    ['with a fixed idle interval', { statusIntervalMs: 250, idleStatusIntervalMs: 500 }, 3, 8],
+    ['before a migration', {}, 5, 40],
+    ['with a fixed idle interval', { statusIntervalMs: 250, idleStatusIntervalMs: 500 }, 6, 8],
   ])('is not used %s', (_, config, protocol, perSecond) => {
     const swarm = new IdleSwarm('pbft', config, protocol);
     expect(swarm.heartbeatsIn(1_000)).toBe(perSecond);
     expect([...swarm.statuses].filter((status) => 'quietIntervalMs' in status)).toHaveLength(0);
-  });
-
-  it('is unsupported in protocol version 2, so a member that announces the mode is reported as unreachable', () => {
-    const swarm = new IdleSwarm('pbft', {}, 2);
-    swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
-    expect(swarm.run(1_200).reported).toEqual([3]);
   });
 
   it('ends as soon as a restarted member sends its first heartbeat', () => {

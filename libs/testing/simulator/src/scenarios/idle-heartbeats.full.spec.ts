@@ -24,7 +24,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
         const seed = 4100 + index;
         const { replica, workload } = optionsOf(seed);
         const sparse = { replica: { ...replica, quietAfterMs: 1 }, workload: { ...workload, envelopes: 6 } };
-        return runSchedule(seed, { engine, protocol: 3, ...sparse });
+        return runSchedule(seed, { engine, protocol: 6, ...sparse });
       });
       expect(results.map(({ report }) => report).join('')).toBe('');
       expect(results.reduce((sum, { stats }) => sum + stats.decided, 0)).toBeGreaterThan(results.length);
