@@ -15,7 +15,9 @@ const protocols = async () => (await healthyMembers(helm)).map(({ protocol }) =>
 const rest = async (path: string, body?: object) => {
   const access = '--cacert identities/client/ca.pem -H "Authorization: Bearer $(cat token.txt)"';
   const json = body === undefined ? '' : `--json '${JSON.stringify(body)}'`;
-  const text = await helm.terminal.run(`curl -sS --fail-with-body ${access} ${json} 'https://127.0.0.1:8002/api/v1/${path}'`);
+  const text = await helm.terminal.run(
+    `curl -sS --fail-with-body ${access} ${json} 'https://127.0.0.1:8002/api/v1/${path}'`,
+  );
   return JSON.parse(text) as Record<string, unknown>;
 };
 

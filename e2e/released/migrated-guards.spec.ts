@@ -70,7 +70,7 @@ describe.each(RELEASES.filter(({ protocol }) => [2, 4].includes(protocol)))(
     it('serve the live page during the migration, and report no threat', async () => {
       const page = await until('the page shows the migration', async () => {
         const answer = (await swarm.member(0).get('/api/v1/page')).body as AnswerOf<'get_page'>;
-        return answer.status?.problems?.some(({ code }) => code === 'migrating') === true ? answer : undefined;
+        return answer.status?.problems.some(({ code }) => code === 'migrating') === true ? answer : undefined;
       });
       expect(page.status?.node_statuses).toHaveLength(4);
       expect((await orchestrator.get('/api/v1/page')).body['status']).toMatchObject({ total_nodes: 4 });

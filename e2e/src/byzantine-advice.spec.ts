@@ -23,7 +23,7 @@ async function adviceAfterRelease(url: string): Promise<string[]> {
     return epoch >= 2 && nodes.every(({ isolated }) => !isolated);
   });
   const { status, problems } = (await concordat('status', '--server', url)).body as Status;
-  const advice = problems?.find(({ code }) => code === 'byzantine_member')?.message ?? '';
+  const advice = problems.find(({ code }) => code === 'byzantine_member')?.message ?? '';
   expect([status, advice]).toEqual(['degraded', expect.stringContaining(`${LIAR} has voting rights, but`)]);
   return [...advice.matchAll(/`concordat ([^`]+)`/g)].at(-1)?.[1]?.split(' ') ?? [];
 }
@@ -32,7 +32,7 @@ async function allHealthy(urls: readonly string[]): Promise<void> {
   for (const url of urls)
     await until(`${url} is healthy`, async () => {
       const { status, problems } = await statusAt(url);
-      return status === 'healthy' && problems?.length === 0;
+      return status === 'healthy' && problems.length === 0;
     });
 }
 

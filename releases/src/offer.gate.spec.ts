@@ -1,9 +1,19 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { breaksOf } from './breaks';
 import { offeredNow, releasedOffer, type Offer } from './offer';
 
-it('the documented interface of the newest release still works', () => {
+/** Each deliberate break, with a part of its upgrade step in the changelog. */
+const NAMED_BREAKS = {
+  'concordat audit log export: the option --without-archive is gone': 'has no `--without-archive`',
+  'client: the export signSuccession is gone': '`signSuccession` is removed',
+};
+
+it('the documented interface of the newest release still works, apart from what the changelog names', () => {
   const { offer, refused } = offeredNow();
-  expect([...breaksOf(releasedOffer(), offer), ...refused]).toEqual([]);
+  expect([...breaksOf(releasedOffer(), offer), ...refused]).toEqual(Object.keys(NAMED_BREAKS));
+  const changelog = readFileSync(join(__dirname, '../../CHANGELOG.md'), 'utf8');
+  expect(Object.values(NAMED_BREAKS).filter((step) => !changelog.includes(step))).toEqual([]);
 });
 
 /**

@@ -37,7 +37,7 @@ export const SPLIT_STATES = [
   ]),
   mutant('state-digest-in-older-protocol', 'A STATUS has no state digest before protocol 6.', COMPARISON, [
     COMPARISON,
-    " && isServed(context.committee.table)",
+    ' && isServed(context.committee.table)',
     '',
   ]),
   mutant(

@@ -26,7 +26,8 @@ export function checkArgumentBytes(args: readonly string[]): void {
 /** Throws a CliError for a variable whose name or value contains U+FFFD. `names` selects the variables to check. */
 export function checkVariableBytes(env: Environment, names = /^/): void {
   for (const [name, value = ''] of Object.entries(env))
-    if (names.test(name)) checkText(name + value, `the environment variable ${cellText(name)}`, 'convert it or unset it');
+    if (names.test(name))
+      checkText(name + value, `the environment variable ${cellText(name)}`, 'convert it or unset it');
 }
 
 /** Throws a CliError if the path of the working directory contains U+FFFD. */

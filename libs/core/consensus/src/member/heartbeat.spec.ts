@@ -82,20 +82,17 @@ describe("a member's heartbeats", () => {
   it.each([
     [[], [0, 200, 400, 500, 600]],
     [['passed over'], [0, 200, 300, 400, 500, 600]],
-  ])(
-    'are sent less often while batches commit (pending requests: %j, sent at: %j ms)',
-    (waiting, spoke) => {
-      const beating = new Beating({ statusIntervalMs: 100 });
-      for (const name of waiting) beating.member.submit(envelopeOf(name)).drained();
-      for (const sequence of [1, 2, 3, 4]) {
-        const name = `A${sequence}`;
-        beating.member.prePrepare(name, { sequence });
-        for (const sender of [0, 2, 3]) beating.member.commit(sender, name, { sequence });
-        beating.until(100 * sequence);
-      }
-      expect(beating.until(600).spoke).toEqual(spoke);
-    },
-  );
+  ])('are sent less often while batches commit (pending requests: %j, sent at: %j ms)', (waiting, spoke) => {
+    const beating = new Beating({ statusIntervalMs: 100 });
+    for (const name of waiting) beating.member.submit(envelopeOf(name)).drained();
+    for (const sequence of [1, 2, 3, 4]) {
+      const name = `A${sequence}`;
+      beating.member.prePrepare(name, { sequence });
+      for (const sender of [0, 2, 3]) beating.member.commit(sender, name, { sequence });
+      beating.until(100 * sequence);
+    }
+    expect(beating.until(600).spoke).toEqual(spoke);
+  });
 
   it('are sent less often while the member is idle, if an interval for idle periods is configured', () => {
     const beating = new Beating().until(5_000);

@@ -1,4 +1,10 @@
-import { FIRST_PROTOCOL, OLDEST_SERVED_PROTOCOL, PROTOCOL_VERSION, type ProtocolFeature } from '@concordat/protocol';
+import {
+  FIRST_PROTOCOL,
+  hadFeature,
+  OLDEST_SERVED_PROTOCOL,
+  PROTOCOL_VERSION,
+  type ProtocolFeature,
+} from '@concordat/protocol';
 import { FAILURE_MESSAGES, operationEntry, operationNames, type StateOperationName } from '@concordat/shared-state';
 import { isInternal } from '../operation';
 import type { Route } from '../routes';
@@ -69,7 +75,7 @@ const pythonCatalogue = Object.entries(FAILURE_MESSAGES).flatMap(([code, reasons
 /** The features of all served protocols that the Python client needs, to verify old epochs and to find old tickets. */
 const PAST_FEATURES: readonly ProtocolFeature[] = ['fastPath', 'stableToolKeys'];
 const NEW_FEATURES = (Object.keys(FIRST_PROTOCOL) as ProtocolFeature[]).filter(
-  (feature) => FIRST_PROTOCOL[feature] > OLDEST_SERVED_PROTOCOL,
+  (feature) => !hadFeature(OLDEST_SERVED_PROTOCOL, feature),
 );
 
 const pythonName = (feature: ProtocolFeature): string =>

@@ -51,7 +51,7 @@ describe('an application', () => {
     expect(link.asked.filter(({ verb }) => verb === 'state.submit')).toHaveLength(2);
   });
 
-  it.each([
+  it.each<[string, Error]>([
     ['UNKNOWN_OUTCOME', new UnreachableError('no response')],
     ['APP_ERROR', new RefusedRequest(422, 'APP_ERROR', 'sold out')],
   ])('does not repeat a call without a key after %s', async (code, failure) => {

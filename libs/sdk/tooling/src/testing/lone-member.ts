@@ -175,9 +175,9 @@ export class LoneMember {
   private async answer(endpoint: string, question: Fields, signal: AbortSignal | undefined): Promise<Fields> {
     if (this.isDown) throw new UnreachableError('the member is down');
     if (endpoint === 'cluster.epochs')
-      return question['nonce'] === undefined
-        ? this.chain(Number(question['after']))
-        : this.confirm(String(question['nonce']));
+      return typeof question['nonce'] === 'string'
+        ? this.confirm(question['nonce'])
+        : this.chain(Number(question['after']));
     if (endpoint === 'state.watch' && 'lease' in question) return this.lockTurn(question, signal);
     if (endpoint === 'state.watch') return this.watch(question as unknown as WatchQuestion, signal);
     if (endpoint === 'state.locks') return this.locks(String(question['prefix']));
