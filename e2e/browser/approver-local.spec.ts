@@ -66,4 +66,13 @@ describe("the approvers' page of `concordat up`", () => {
     expect(phone.page.url()).toBe(link);
     await phone.audit('in-app');
   });
+
+  it('asks for a newer browser, as the live page does, if functions of JavaScript are missing', async () => {
+    const { link } = await run('client invite carol');
+    await phone.page.addInitScript('delete Map.prototype.getOrInsertComputed; delete Uint8Array.prototype.toHex');
+    for (const address of [String(link), new URL(String(link)).origin]) {
+      await phone.open(address);
+      await phone.sees('This browser is too old');
+    }
+  });
 });
