@@ -22,7 +22,15 @@ interface Readiness {
 
 /** Waits until the process is ready. */
 export const ready = (member: MemberProcess, deadlineMs?: number): Promise<true> =>
-  until(`${member.name} ready`, async () => (await unreadyBecause(member)) === undefined, deadlineMs);
+  until(
+    `${member.name} ready`,
+    async () => {
+      const reasons = await unreadyBecause(member);
+      if (reasons !== undefined) throw new Error(reasons);
+      return true as const;
+    },
+    deadlineMs,
+  );
 
 /** Polls the readiness of all members until it is stopped. */
 export class ReadinessWatch {
