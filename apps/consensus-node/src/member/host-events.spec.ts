@@ -128,10 +128,12 @@ describe('view change telemetry', () => {
   });
 
   it('resets the count of consecutive failed views at a decision', () => {
-    const { observer, failedViews } = observing('hotstuff', 5);
-    observer.viewEntered?.(view(3), memberIndex(1));
-    observer.committed?.(blockOf(1, view(4)), []);
-    expect(failedViews).toMatchObject({ total: 3, sinceDecision: 0 });
+    const { observer, failedViews } = observing('hotstuff');
+    observer.viewLeft?.(view(2), 'timeout');
+    observer.viewEntered?.(view(4_096), memberIndex(1));
+    expect(failedViews).toMatchObject({ total: 1, sinceDecision: 1 });
+    observer.committed?.(blockOf(1, view(4_097)), []);
+    expect(failedViews).toMatchObject({ total: 1, sinceDecision: 0 });
   });
 
   it.each([
