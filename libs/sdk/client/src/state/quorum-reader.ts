@@ -40,6 +40,7 @@ export class QuorumReader {
    */
   async read(reads: readonly UnorderedRead[], limits: CallLimits): Promise<readonly Result[] | undefined> {
     const { link, members } = this.parts;
+    let overload: unknown;
     const attempt = async (options: AskingOptions): Promise<readonly Result[] | undefined> => {
       // The failure of a copy says nothing about the link's current member.
       if (options.address !== undefined) return this.ask(reads, options);
@@ -50,14 +51,17 @@ export class QuorumReader {
         return results;
       } catch (thrown) {
         options.signal?.throwIfAborted();
+        if (mayBeOverload(thrown)) overload = thrown;
         if (mayBeOverload(thrown) || isRejected(thrown)) throw thrown;
         if (!(thrown instanceof RefusedRequest && thrown.code === 'NO_READ_QUORUM')) switchMember?.();
         return undefined;
       }
     };
     return members.withFailover({ ...limits, race: VERIFIED }, attempt).catch((thrown: unknown) => {
-      if (isRejected(thrown)) return undefined;
-      throw thrown;
+      if (!isRejected(thrown)) throw thrown;
+      // The last attempt before the timeout may have reached the one address that rejects the question.
+      if (overload instanceof Error) throw overload;
+      return undefined;
     });
   }
 
