@@ -24,13 +24,19 @@ const ROWS = [
     'migration-ignores-rollout',
     'A quorum waits for a running member of an older release.',
     MIGRATION,
-    [MIGRATION, 'monotonicMs() - round.grewMs < ROLLOUT_WAIT_MS', 'false'],
+    [MIGRATION, 'monotonicMs() - Math.max(...this.joinedMs.values()) < ROLLOUT_WAIT_MS', 'false'],
   ],
   [
     'migration-blocked-by-liar',
     'One member cannot delay a migration for more than a minute.',
     MIGRATION,
-    [MIGRATION, 'monotonicMs() - round.grewMs < ROLLOUT_WAIT_MS', 'true'],
+    [MIGRATION, 'monotonicMs() - Math.max(...this.joinedMs.values()) < ROLLOUT_WAIT_MS', 'true'],
+  ],
+  [
+    'migration-waits-in-each-round',
+    'A new round does not restart the wait for members of an older release.',
+    MIGRATION,
+    [MIGRATION, 'this.joinedMs.getOrInsert(', 'this.joinedMs.set('],
   ],
   [
     'migration-reuses-nonces',

@@ -4,6 +4,7 @@ import {
   Committee,
   createEpochTable,
   digest,
+  encodeSystemRequest,
   nodeId,
   type NodeId,
   OLDEST_SERVED_PROTOCOL,
@@ -155,6 +156,21 @@ it('a member that claims an older release only delays the migration', async () =
   await swarm.after(ROLLOUT_WAIT_MS);
   expect(swarm.recorded()).toEqual([6, 6, 6, 6]);
   expect(swarm.at(1).status?.awaitsRollout).toBe(false);
+});
+
+it('a liar that submits one upgrade at a time does not restart the wait', async () => {
+  const swarm = swarmOf([5, 5, 5, 5]);
+  swarm.faulty = { n0: 'older-release' };
+  await swarm.after(0);
+  const operation = { kind: 'upgrade', nonce: 1, node_id: nodeId('n0'), protocol: 6 } as const;
+  const approvals = KEYS.slice(1).map(({ publicKey }, at) => {
+    return { publicKey, signature: swarm.at(at + 1).signatures(6)[0] as Uint8Array };
+  });
+  swarm.membership.execute(sequence(1), encodeSystemRequest({ operation, approvals }));
+  await swarm.after(ROLLOUT_WAIT_MS - 1_000);
+  expect(swarm.recorded()).toEqual([6, 5, 5, 5]);
+  await swarm.after(1_000);
+  expect(swarm.recorded()).toEqual([6, 6, 6, 6]);
 });
 
 it.each<[string, (own: readonly Uint8Array[]) => readonly Uint8Array[]]>([

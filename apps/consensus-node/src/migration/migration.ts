@@ -49,8 +49,6 @@ interface Round {
   readonly upgrades: readonly Operation[];
   /** The verified approvals of each voter, in the order of `upgrades`. */
   readonly approvals: Map<MemberIndex, readonly Approval[]>;
-  /** When the round began, or last gained an approval. */
-  grewMs: number;
   /** Since when the upgrades can be submitted. */
   dueMs?: number;
 }
@@ -62,8 +60,8 @@ interface Wait {
 
 const STEP_INTERVAL_MS = 250;
 /**
- * How long a quorum waits for running members of an older release, from the latest approval. The migration stops such
- * members, and a rollout may not continue while a member is down. The limit keeps a lying member from blocking it.
+ * How long a quorum waits for running members of an older release, after the latest voter has joined. The migration
+ * stops such members, and a rollout may not continue while a member is down. The limit keeps a liar from blocking it.
  */
 export const ROLLOUT_WAIT_MS = 60_000;
 /** The members submit the upgrades in turn, so that the log usually gets only one copy. */
@@ -76,6 +74,8 @@ export const TURN_MS = 2_000;
  */
 export class Migration {
   private round: Round | undefined;
+  /** When each voter first approved. It outlasts the rounds, because a lying member can begin new ones. */
+  private readonly joinedMs = new Map<NodeId, number>();
   private waitsFor: Wait = { text: 'it is contacting the other members' };
   private isStepping = false;
   private nextStepMs = -Infinity;
@@ -137,7 +137,7 @@ export class Migration {
         isRollout: older.length > 0,
       };
     }
-    if (older.length > 0 && monotonicMs() - round.grewMs < ROLLOUT_WAIT_MS) {
+    if (older.length > 0 && monotonicMs() - Math.max(...this.joinedMs.values()) < ROLLOUT_WAIT_MS) {
       const text = `it waits up to ${ROLLOUT_WAIT_MS / 1_000} s for ${older.join(', ')} to start with this release`;
       return { text, isRollout: true };
     }
@@ -178,7 +178,7 @@ export class Migration {
         });
         if (approvals.length < round.upgrades.length) return [];
         round.approvals.set(voter, approvals);
-        round.grewMs = monotonicMs();
+        this.joinedMs.getOrInsert(nodeId, monotonicMs());
         return [];
       }),
     );
@@ -187,7 +187,7 @@ export class Migration {
 
   /** Derives the upgrades from the replicated state, so that honest members sign the same ones. */
   private currentRound(): Round {
-    const { nodeId, swarmId, signer, monotonicMs } = this.ports;
+    const { nodeId, swarmId, signer } = this.ports;
     const committee = this.ports.committee();
     const { membersNonce, next = committee.table } = this.ports.state();
     const left = next.members.filter(({ protocol }) => !isServed(protocol)).map((member) => member.nodeId);
@@ -196,7 +196,7 @@ export class Migration {
     const upgrades = left.map((node, index): Operation => {
       return { kind: 'upgrade', nonce: membersNonce + 1 + index, node_id: node, protocol: OLDEST_SERVED_PROTOCOL };
     });
-    this.round = { id, upgrades, approvals: new Map(), grewMs: monotonicMs() };
+    this.round = { id, upgrades, approvals: new Map() };
     const self = committee.indexOf(nodeId);
     const own = signer();
     if (self !== undefined && own !== undefined && committee.isVoter(self)) {
