@@ -43,6 +43,13 @@ export const OVERLOAD = [
     killers: [test(QUEUE)],
   },
   {
+    name: 'rejection-hides-overload',
+    section: '14.10',
+    rule: 'A client orders no read after an overload, even if its last attempt is rejected.',
+    patches: [patch(READER, 'overload instanceof Error', 'false')],
+    killers: [test(QUEUE)],
+  },
+  {
     name: 'one-address-forces-ordered-reads',
     section: '14.10',
     rule: 'One address cannot make a client order its reads.',

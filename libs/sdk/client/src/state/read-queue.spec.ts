@@ -109,6 +109,14 @@ describe("a client's reads that a quorum of members signs without running consen
     expect(sent().filter((each) => each.startsWith('ordered'))).toEqual([]);
   });
 
+  it('report an overload, and are not ordered, if the last attempt ends with 404', async () => {
+    Object.assign(link, { size: 4 });
+    onUnordered(refusing(404, ''));
+    link.conduct[0] = refusing(429, 'OVERLOADED');
+    await expect(settled(value())).rejects.toMatchObject({ code: 'OVERLOADED' });
+    expect(sent()).toEqual(['unordered 0', 'unordered 1', 'unordered 2', 'unordered 3']);
+  });
+
   it('each keep their own timeout during an overload', async () => {
     onUnordered(refusing(429, 'OVERLOADED'));
     setTimeout(() => link.all(undefined), 5_000);
