@@ -5,6 +5,9 @@ import { run } from './testing/captured';
 describe('the command line', () => {
   const refused = [
     { name: 'an unknown command', args: ['frobnicate'], says: "unknown command 'frobnicate'" },
+    { name: 'a command without its parent', args: ['provision'], says: 'Did you mean `concordat setup provision`?' },
+    { name: 'a command of another parent', args: ['party', 'grant', 'x'], says: '`concordat client grant`' },
+    { name: 'a command of two parents', args: ['rotate'], says: ' rotate` or `concordat ' },
     { name: 'an unknown option', args: ['status', '--frob'], says: "unknown option '--frob'" },
     { name: 'a missing argument', args: ['proposal', 'get'], says: "missing required argument 'id'" },
     { name: 'a surplus argument', args: ['status', 'now'], says: 'too many arguments' },

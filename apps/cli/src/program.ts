@@ -8,6 +8,7 @@ import { acceptDashedIds } from './arguments/dashed-ids';
 import { assignStandardStreams } from './arguments/file-arguments';
 import { checkArgumentBytes, requireValidPaths } from './arguments/input-encoding';
 import { addHelp, HELP_LAYOUT } from './help/help';
+import { withFullNames } from './help/unknown-command';
 import { normalizeArguments } from './arguments/normalized-arguments';
 import { Output, type Surroundings } from './output/output';
 import { Session, type Register } from './session';
@@ -79,7 +80,8 @@ function reportFailure(thrown: unknown, output: Output): ExitCode {
     if (thrown.exitCode === 0) return EXIT.done;
     const bare = thrown.code === 'commander.help';
     if (bare && !output.json) output.surroundings.err('\n');
-    output.failure({ code: 'USAGE', message: bare ? 'specify a command.' : thrown.message.replace(/^error: /, '') });
+    const message = bare ? 'specify a command.' : withFullNames(thrown.message.replace(/^error: /, ''));
+    output.failure({ code: 'USAGE', message });
     return EXIT.usage;
   }
   if (thrown instanceof CliError) {

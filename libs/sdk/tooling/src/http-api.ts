@@ -128,7 +128,8 @@ export class HttpApi {
     const [issue] = error.issues;
     const what = issue === undefined ? '' : ` (${issue.path.join('.') || 'the response'}: ${issue.message})`;
     const reason = `${this.server} does not respond like a Concordat member${what}`;
-    throw wasWrite ? unknownOutcome(reason) : new CliError(EXIT.unreachable, 'NOT_A_MEMBER', `${reason}.`);
+    const advice = 'check the address. If the member is two or more releases older, use the command of its release';
+    throw wasWrite ? unknownOutcome(reason) : new CliError(EXIT.unreachable, 'NOT_A_MEMBER', `${reason}: ${advice}.`);
   }
 
   private unreachable(thrown: unknown, timeoutMs: number): CliError {

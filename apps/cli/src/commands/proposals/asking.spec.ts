@@ -376,7 +376,7 @@ describe('proposal and status commands', () => {
       statusAnswer = { body };
       const { exitCode, err } = await ask('status');
       expect(exitCode).toBe(EXIT.unreachable);
-      expect(err).toContain('does not respond like a Concordat member');
+      expect(err).toMatch(/does not respond like a Concordat member.*use the command of its release/);
     }
   });
 
