@@ -95,7 +95,7 @@ describe('a HotStuff decision certificate', () => {
     ['a skipped view before the last block', rowOf(4, 6), /last three views are not consecutive/],
     ['a skipped view before the second-to-last block', rowOf(5, 6), /last three views are not consecutive/],
     ['views that do not ascend', rowOf(3, 4, 5), /views are not in ascending order/],
-    ['too many blocks', rowOf(...Array.from({ length: UNDECIDED_MAX + 1 }, (_, i) => 4 + i)), /the limit is 2048/],
+    ['too many blocks', rowOf(...Array.from({ length: UNDECIDED_MAX + 1 }, (_, i) => 4 + i)), /at most 2048 items/],
   ])('is invalid with %s, even if a quorum signed it', (_, above, reason) => {
     const other = new Decided({ engine: 'hotstuff', above });
     expect(reasonOf(verifyDecision(other.decision(0), other.genesis, primitives))).toMatch(reason);

@@ -85,7 +85,8 @@ describe('a PBFT member with connectivity problems', () => {
       expect(new Set(cluster.executed())).toEqual(new Set([1]));
       cluster.crash(0);
       cluster.submit(n - 1, envelopeOf('after'));
-      cluster.run(2500);
+      // The request first goes only to the crashed leader, which delays the others' timers.
+      cluster.run(3000);
       expect(new Set(cluster.executed().slice(1))).toEqual(new Set([2]));
     },
   );
