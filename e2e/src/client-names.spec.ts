@@ -42,7 +42,7 @@ async function admit(name: string, file = name): Promise<string> {
 /** Runs the command that another operator's pending change printed. */
 function approve(pending: Ended, operator = 'operator-2'): Promise<Ended> {
   expect(pending).toMatchObject({ exitCode: PENDING, err: expect.stringContaining('change approve') as string });
-  return run(/change approve \w{64}/.exec(pending.err)?.[0] ?? '', '--operator-key', at(operator));
+  return run(/operator change approve \w{64}/.exec(pending.err)?.[0] ?? '', '--operator-key', at(operator));
 }
 
 /** Applies a command with two operators. Returns the first one's messages, and the text of the pending change. */

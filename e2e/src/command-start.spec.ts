@@ -82,7 +82,8 @@ const STATE_PARTS = ['libs/features/shared-state/', 'libs/sdk/client/src/state/'
 const STATE_ERROR = 'libs/sdk/client/src/state/state-error-class.ts';
 const PROGRAM_PARTS = ['apps/cli/src/program.ts', 'libs/core/protocol/', 'libs/platform/crypto/'];
 const ALL_PARTS = [...HEAVY_PARTS, ...STATE_PARTS, ...PROGRAM_PARTS];
-const STATE_PACKAGES = ['commander', '@noble/hashes'];
+const PROGRAM_PACKAGES = ['commander', '@exodus/bytes'];
+const STATE_PACKAGES = [...PROGRAM_PACKAGES, '@noble/hashes'];
 
 describe('the code that the CLI loads at startup', () => {
   it('is checked only for parts that the bundle contains', () => {
@@ -96,7 +97,7 @@ describe('the code that the CLI loads at startup', () => {
     { line: '--version', command: '--version', packages: [], forbidden: ALL_PARTS },
     { line: 'reaper', command: 'reaper', packages: [], forbidden: ALL_PARTS },
     { line: 'lock job -- true', command: 'warden', packages: [], forbidden: ALL_PARTS },
-    { line: '--help', command: '--help', packages: ['commander'], forbidden: [...HEAVY_PARTS, ...STATE_PARTS] },
+    { line: '--help', command: '--help', packages: PROGRAM_PACKAGES, forbidden: [...HEAVY_PARTS, ...STATE_PARTS] },
     { line: 'state get color', command: 'state', packages: STATE_PACKAGES, forbidden: HEAVY_PARTS },
     { line: 'lock job -- true', command: 'lock', packages: STATE_PACKAGES, forbidden: HEAVY_PARTS },
   ])(

@@ -82,8 +82,9 @@ export class Electorate {
     const { bytes } = signer.signEnvelope({ firstNonce: 1n, requests: [{ ...request, expiresAt }] });
     const subject = subjectsOf(genesis.swarm).api('submit');
     const reply = await bus.request(subject, bytes, { timeoutMs: VOTE_DEADLINE_MS });
-    const { status } = JSON.parse(Buffer.from(reply.bytes).toString('utf8')) as { readonly status?: string };
-    if (status !== 'decided') throw new Error(`the vote is ${String(status)}`);
+    const text = Buffer.from(reply.bytes).toString('utf8');
+    const { status } = JSON.parse(text) as { readonly status?: string };
+    if (status !== 'decided') throw new Error(`the vote was not decided: ${text}`);
   }
 
   /** Waits until a ballot has the given status. */
