@@ -30,13 +30,13 @@ export class Problems {
     return this.sources.flatMap((source) => source());
   }
 
-  /** Logs the problems that began or ended since the last call. */
+  /** Logs the problems that began or ended since the last call. One that only has a new message has not ended. */
   logChanges(): void {
     const current = this.current();
+    const begun = without(current, this.logged);
     for (const { code, message } of without(this.logged, current))
-      this.logger.info({ code, problem: message }, 'a problem ended');
-    for (const { code, message } of without(current, this.logged))
-      this.logger.warn({ code, problem: message }, 'a problem needs attention');
+      if (!begun.some((each) => each.code === code)) this.logger.info({ code, problem: message }, 'a problem ended');
+    for (const { code, message } of begun) this.logger.warn({ code, problem: message }, 'a problem needs attention');
     this.logged = current;
   }
 }
