@@ -43,7 +43,7 @@ describe('a swarm with TLS and broker authentication', () => {
     const flags = ['--dir', swarm.provisioned.folder, ...members];
     const invited = await concordatIn(
       {},
-      'party',
+      'client',
       'invite',
       'node-1/alice',
       '--url=https://approve.example.com',

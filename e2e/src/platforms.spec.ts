@@ -33,7 +33,7 @@ afterAll(async () => {
 });
 
 it('`concordat setup key` works on Windows, where a directory cannot be synced', () => {
-  expect(concordat('windows', 'key', 'key.json')).toMatchObject({ status: 0, stderr: '' });
+  expect(concordat('windows', 'setup', 'key', 'key.json')).toMatchObject({ status: 0, stderr: '' });
 });
 
 it('`concordat --version` works without native modules', () => {
@@ -46,7 +46,7 @@ it("a swarm decides a proposal on simulated Windows, and the CLI verifies the de
   // This test only simulates Windows. On Linux, listening on a Windows pipe name creates a file with that name in the
   // working directory.
   expect(readdirSync(folder)).toContainEqual(expect.stringMatching(/^\\\\\.\\pipe\\concordat-/));
-  const proposed = concordat('windows', 'propose', '1', '--wait', '--cert', 'decision.json', '--swarm', data);
+  const proposed = concordat('windows', 'decide', '1', '--cert', 'decision.json', '--swarm', data);
   expect(proposed).toMatchObject({ status: 0 });
   const verified = concordat('without-natives', 'verify', 'decision.json', '--genesis', join(data, 'genesis.json'));
   expect(verified).toMatchObject({ status: 0, stderr: '' });
