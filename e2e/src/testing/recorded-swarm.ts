@@ -71,7 +71,9 @@ export class RecordedSwarm implements AsyncDisposable {
         swarm_id: acknowledged.swarm_id,
         node_statuses: swarm.members.map(() => ({ protocol: OLDEST_SERVED_PROTOCOL })),
       });
-      const decided = (await decidedAt(swarm, member)).map(({ proposalId: id, value }) => ({ id, value }));
+      // The first release listed log heads among its decisions.
+      const scope = acknowledged.entries.length === 0 ? 'all' : 'requests';
+      const decided = (await decidedAt(swarm, member, scope)).map(({ proposalId: id, value }) => ({ id, value }));
       expect(decided).toEqual(expect.arrayContaining([...acknowledged.decisions]));
       for (const entry of acknowledged.entries)
         expect((await member.get(`/api/v1/state/key?key=${encodeURIComponent(entry.key)}`)).body).toMatchObject({

@@ -69,8 +69,8 @@ export function wholeSwarm(member: MemberProcess, deadlineMs?: number): Promise<
 }
 
 /** Returns all decisions that a member reports, oldest first, after verifying their certificates. */
-export async function decidedAt(swarm: Swarm, member: MemberProcess): Promise<Decided[]> {
-  const listed = await historyOf(member);
+export async function decidedAt(swarm: Swarm, member: MemberProcess, scope = 'requests'): Promise<Decided[]> {
+  const listed = await historyOf(member, scope);
   const found: Decided[] = [];
   const primitives = verifierPrimitives(swarm.genesis.table.signatureScheme);
   const chain = await chainOf(swarm, member, primitives);
@@ -107,10 +107,10 @@ export async function epochsOf(swarm: Swarm, member: MemberProcess, primitives: 
 }
 
 /** Returns the ids of all decided proposals, oldest first. */
-async function historyOf(member: MemberProcess): Promise<string[]> {
+async function historyOf(member: MemberProcess, scope: string): Promise<string[]> {
   const ids: string[] = [];
   for (let cursor = ''; ;) {
-    const { status, body } = await member.get(`/api/v1/history?limit=${String(PAGE)}${cursor}`);
+    const { status, body } = await member.get(`/api/v1/history?scope=${scope}&limit=${String(PAGE)}${cursor}`);
     if (status !== 200) throw new Error(`history of ${member.name}: ${JSON.stringify(body)}`);
     ids.push(...(body['recent_decisions'] as { proposal_id: string }[]).map(({ proposal_id: id }) => id));
     const next = body['next_cursor'] as string | null;
